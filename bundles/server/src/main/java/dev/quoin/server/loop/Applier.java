@@ -7,7 +7,7 @@ import java.util.List;
 /** Turns committed entries into state. One call at a time, in log order. */
 public interface Applier {
 
-    /** Applies entries, all of them, and lets those who wait know. */
+    /** Applies all the entries, and completes the requests that wait for them. */
     void apply(List<Entry> entries) throws Exception;
 
     /** Replaces the state by a snapshot that a leader sent. */

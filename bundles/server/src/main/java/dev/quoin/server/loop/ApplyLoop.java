@@ -10,17 +10,18 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the applier on an executor of its own. A small group may run on the caller's thread instead while the executor has nothing to
- * do: one wake-up less for a lone request.
+ * Runs the {@link Applier} on the apply thread. While that thread is idle, a few entries may be applied on the caller's
+ * thread instead, which saves a single request one wake-up.
  */
 public final class ApplyLoop {
 
-    /** Most entries that are applied on the caller's thread. */
+    /** The most entries that are applied on the caller's thread. */
     private static final int INLINE_ENTRIES_MAX = 8;
 
     /**
-     * What may wait while a snapshot is being taken over or the store is slow: groups of entries, and bytes in them. Beyond it
-     * no more entries are taken from a leader, which sends them again; a leader's own proposals have a bound of their own.
+     * The most groups of entries that may be queued while a snapshot is installed or the store is slow. Beyond this or
+     * {@link #WAITING_BYTES_MAX}, appends are dropped and the leader repeats them. A leader's own proposals have their
+     * own bound.
      */
     static final int WAITING_MAX = 4_096;
 
@@ -42,7 +43,7 @@ public final class ApplyLoop {
         executor.start(e -> listener.fatal("failed to apply", e));
     }
 
-    /** Applies now if that takes no waiting; false if the caller must {@link #submit}. */
+    /** Applies on the caller's thread if the apply thread is idle; false if the caller must {@link #submit}. */
     boolean tryApply(List<Entry> entries) {
         if (closed) {
             return true;
@@ -75,7 +76,7 @@ public final class ApplyLoop {
         });
     }
 
-    /** Whether so much waits to be applied that more had better not come. Any thread. */
+    /** Whether the queue has reached one of its bounds. Any thread. */
     boolean full() {
         return queued.get() >= WAITING_MAX || queuedBytes.get() >= WAITING_BYTES_MAX;
     }
@@ -110,7 +111,7 @@ public final class ApplyLoop {
         });
     }
 
-    /** Lets what is queued be applied, passes over what comes later, and ends the executor; false where it does not end. */
+    /** Applies the queued entries, drops later ones, and stops the executor; false if its thread is still blocked. */
     boolean close() {
         closed = true;
         executor.close();
@@ -127,7 +128,7 @@ public final class ApplyLoop {
         }
     }
 
-    /** Carries a failed apply out of an executor. */
+    /** Wraps a checked exception of the {@link Applier}, so that it ends the executor. */
     static final class ApplyFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

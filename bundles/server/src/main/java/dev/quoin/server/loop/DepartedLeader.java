@@ -7,17 +7,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the wait for an election where the leader's process is known to be gone, which etcd waits out. This member forgets
- * the leader, so that it may vote for another within the lease, and asks for pre-votes, which change nothing where the others
- * still hear a leader or, being etcd's, hold on to the lease. The voters take turns, a few ticks apart, so that votes are
- * not split; whose log is behind is refused, and the next one's turn comes. Raft's thread.
+ * Starts an election early when the leader's process is known to be gone; etcd waits for the election timeout. Raft's
+ * thread.
+ *
+ * <p>This member forgets the leader, so that it may vote within the leader's lease, and asks for pre-votes. Those
+ * change nothing if the other members still hear a leader, or are etcd members that keep the lease. The voters take
+ * turns, a few ticks apart, so that votes are not split. A voter whose log is behind is rejected, and the next one
+ * tries.
  */
 final class DepartedLeader {
 
     private static final Logger LOG = LoggerFactory.getLogger(DepartedLeader.class);
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Long enough for a pre-vote and a vote, of which each takes a round trip and a sync. */
+    /** Long enough for a pre-vote and a vote, each of which takes a round trip and a sync. */
     static final int TURN_TICKS = 2;
 
     private final long self;
@@ -30,7 +33,7 @@ final class DepartedLeader {
         this.self = self;
     }
 
-    /** The process of a member is gone. */
+    /** Schedules this member's turn, if the departed member is its leader. */
     void departed(Raft raft, long member) {
         if (raft.leader() != member || raft.softState().role() != RaftRole.FOLLOWER) {
             return;
@@ -49,13 +52,13 @@ final class DepartedLeader {
         turn = place < 0 ? NEVER : ticks + 1 + (long) TURN_TICKS * place;
     }
 
-    /** A unit of time has passed. */
+    /** Begins a pre-vote if it is this member's turn, and no election has begun since the leader departed. */
     void tick(Raft raft) {
         ticks++;
         if (ticks < turn) {
             return;
         }
-        // In a later term an election is under way, which slow disks may draw out: another pre-vote would end it.
+        // A later term means that an election is under way. Slow disks may prolong it, and a pre-vote would abort it.
         boolean waiting = raft.leader() == Raft.NONE
                 && raft.term() == term
                 && (raft.softState().role() == RaftRole.FOLLOWER

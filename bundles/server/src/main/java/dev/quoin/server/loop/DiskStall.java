@@ -22,12 +22,13 @@ public final class DiskStall {
     private volatile long writingSince = NOT_WRITING;
     private volatile boolean stalled;
 
-    // Only the thread that calls begins().
+    // The next two fields belong to the thread that calls begins().
     private long reportedWrite = NOT_WRITING;
     private long lastSeenNanos;
 
     /**
-     * @param tooLongMillis when a write has stalled; less than an election time-out, after which Raft is silent
+     * @param tooLongMillis the duration from which a write has stalled; below the election timeout, after which a
+     *     leader that cannot write stops its heartbeats
      */
     public DiskStall(Clock clock, long tooLongMillis) {
         this.clock = clock;
@@ -38,12 +39,11 @@ public final class DiskStall {
         return clock;
     }
 
-    /** A write to the log. */
     interface Write {
         void run() throws IOException;
     }
 
-    /** Runs a write and records since when it runs. The thread that writes the log. */
+    /** Runs a write, and records its start while it runs. Called by the thread that writes the log. */
     void watched(Write write) throws IOException {
         long since = clock.nanos();
         writingSince = since == NOT_WRITING ? 1 : since;
@@ -54,7 +54,7 @@ public final class DiskStall {
         }
     }
 
-    /** True once for each write that takes too long. Any one thread, a few times in an election time-out. */
+    /** True once for each stalled write. Always called on the same thread, several times in an election timeout. */
     boolean begins() {
         long since = writingSince;
         long now = clock.nanos();

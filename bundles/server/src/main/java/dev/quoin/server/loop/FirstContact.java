@@ -1,9 +1,9 @@
 package dev.quoin.server.loop;
 
 /**
- * Whether another member was reached or heard since this one was started. Before that nobody could elect it, and time that it
- * counted would only let it depose a leader whose heartbeats have no way to it yet: a cold start on a busy machine takes longer
- * than an election time-out. Raft's thread.
+ * Whether another member has been reached or heard since this one started. Until then this member's election timer
+ * stands still. A cold start on a busy machine takes longer than an election timeout, and the member would otherwise
+ * depose a leader whose heartbeats cannot reach it yet. Raft's thread.
  */
 final class FirstContact {
 
@@ -14,7 +14,7 @@ final class FirstContact {
         this.transport = transport;
     }
 
-    /** Another member has sent something. */
+    /** Records that a message from another member has arrived. */
     void heard() {
         made = true;
     }

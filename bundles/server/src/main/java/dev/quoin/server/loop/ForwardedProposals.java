@@ -11,19 +11,22 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Proposals that other members handed to this one, which led when they did. Raft drops those that come while leadership is
- * transferred, silently, and their clients would wait for them until their time is over. Here they are kept for a moment and
- * proposed again, most often to the next leader. Large ones also wait while the log is too large for the heap. Raft's thread.
+ * Proposals that followers have forwarded. Raft silently drops those that arrive during a leadership transfer, and
+ * their clients would time out. This class holds them briefly and proposes them again, usually to the next leader. It
+ * also holds large ones while the log exceeds its share of the heap. Raft's thread.
  */
 final class ForwardedProposals {
 
-    /** Most messages that are kept; more are lost, as Raft's own drops are. */
+    /** The most messages that are held; further ones are dropped. */
     static final int HELD_MAX = 4_096;
 
-    /** Most bytes of them: Raft also drops what comes while too much is uncommitted, and that must not gather here. */
+    /**
+     * The most bytes that are held. Raft also drops proposals while too much is uncommitted, and those must not pile up
+     * here.
+     */
     static final long HELD_BYTES_MAX = 16 << 20;
 
-    /** Longest time that one is kept: about as long as Raft tries to transfer leadership. */
+    /** How long a proposal is held: about as long as a leadership transfer may take. */
     static final int HELD_TICKS_MAX = 20;
 
     private record Held(List<byte[]> data, long tick) {
@@ -39,7 +42,7 @@ final class ForwardedProposals {
     private long heldBytes;
     private long ticks;
 
-    /** The last tick in which one was let into a log that was too large. */
+    /** The last tick in which a proposal was admitted to a log that was too large. */
     private long excessTick = -1;
 
     ForwardedProposals(Raft raft, LogBacklog backlog) {
@@ -47,7 +50,7 @@ final class ForwardedProposals {
         this.backlog = backlog;
     }
 
-    /** Takes another member's message, whatever it is. */
+    /** Takes any message from another member. All but proposals of normal entries go straight to Raft. */
     void step(Message message) {
         boolean proposal = message.type() == MessageType.PROP
                 && message.entries().stream().allMatch(entry -> entry.type() == EntryType.NORMAL);
@@ -62,7 +65,7 @@ final class ForwardedProposals {
         }
     }
 
-    /** A unit of time has passed: the leadership transfer may have been given up. */
+    /** Drops expired proposals and retries the others, because Raft may have abandoned the transfer. */
     void tick() {
         ticks++;
         while (!held.isEmpty() && ticks - held.element().tick > HELD_TICKS_MAX) {
@@ -71,7 +74,7 @@ final class ForwardedProposals {
         again();
     }
 
-    /** Proposes again what was kept; somebody may lead now. */
+    /** Proposes the held entries again, in order, until Raft drops one. */
     void again() {
         while (!held.isEmpty() && proposed(held.element())) {
             release();
@@ -82,7 +85,10 @@ final class ForwardedProposals {
         heldBytes -= held.remove().bytes();
     }
 
-    /** Only an applied entry begins the snapshot that makes room, so one passes in each tick until that has begun. */
+    /**
+     * Only an applied entry starts the snapshot that shrinks the log, so one proposal a tick is admitted until that
+     * snapshot has started.
+     */
     private boolean hasRoom(Held one) {
         if (one.bytes() <= LogBacklog.SMALL_ENTRY_BYTES || raft.logBytes() <= backlog.bytesMax()) {
             return true;

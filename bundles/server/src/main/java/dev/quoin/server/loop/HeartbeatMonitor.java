@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes messages on, and warns when a leader is late with its heartbeats: followers may soon elect another. Raft's thread. */
+/**
+ * A {@link Transport} that warns when the leader sends a heartbeat late, which may cause an election. Raft's thread.
+ */
 public final class HeartbeatMonitor implements Transport {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatMonitor.class);

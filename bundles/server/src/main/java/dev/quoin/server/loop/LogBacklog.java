@@ -3,15 +3,15 @@ package dev.quoin.server.loop;
 import java.util.function.LongSupplier;
 
 /**
- * The log since the last snapshot that was saved. All of it is on the heap, and a start reads all of it, so while the next
- * snapshot is being saved it may grow only so far; then writes wait. Any thread.
+ * The size of the log since the last saved snapshot. That part of the log is on the heap, and a start reads all of it.
+ * So its growth is limited while the next snapshot is being saved: at the limit, writes wait. Any thread.
  */
 public final class LogBacklog {
 
-    /** Entries up to this size, such as deletes and a starting member's own, need not wait for room. */
+    /** Entries up to this size, such as deletes and a starting member's attributes, never wait for room. */
     public static final int SMALL_ENTRY_BYTES = 1 << 10;
 
-    /** A snapshot is due after so much log, and so much stays in memory after one, for followers that lag. */
+    /** A snapshot is due after this many bytes of log. As many stay in memory after it, for lagging followers. */
     public static final long INTERVAL_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -26,18 +26,18 @@ public final class LogBacklog {
     private volatile long readerIndex = Long.MAX_VALUE;
     private volatile long readerNanos;
 
-    /** @param logBytes what this member has written to its log */
+    /** @param logBytes the bytes that this member has written to its log */
     LogBacklog(LongSupplier logBytes, long heapBytes) {
         this.logBytes = logBytes;
         this.bytesMax = heapBytes / 6;
     }
 
-    /** What the log may take of the heap, with the entries before the last snapshot. */
+    /** The log's share of the heap, including the entries before the last snapshot. */
     long bytesMax() {
         return bytesMax;
     }
 
-    /** Counts the entries that the member read at its start. Before the executors start. */
+    /** Adds the bytes of the entries that the member read at its start. Called before the executors start. */
     public void startedWith(long bytes) {
         logBytesAtSaved = -bytes;
         logBytesAtBegun = -bytes;
@@ -48,12 +48,12 @@ public final class LogBacklog {
         return logBytes.getAsLong() - logBytesAtBegun;
     }
 
-    /** A snapshot is begun at the present end of the log. */
+    /** Records that a snapshot begins at the present end of the log. */
     public void begun() {
         logBytesAtBegun = logBytes.getAsLong();
     }
 
-    /** The snapshot that was begun last is durable. */
+    /** Records that the snapshot that began last is durable. */
     public void saved() {
         logBytesAtSaved = logBytesAtBegun;
     }
@@ -67,18 +67,18 @@ public final class LogBacklog {
         saving = now;
     }
 
-    /** Whether writes have to wait. Never while nothing is being saved: only an applied entry begins a snapshot. */
+    /** Whether writes must wait. False unless a snapshot is being saved, because only an applied entry starts one. */
     public boolean full() {
         return saving && logBytes.getAsLong() - logBytesAtSaved > bytesMax;
     }
 
-    /** A continuous backup still needs the entries after this index. */
+    /** Records that a continuous backup still needs the entries after this index. */
     public void readAfter(long index, long nanos) {
         readerNanos = nanos;
         readerIndex = index;
     }
 
-    /** The last entry that no reader needs. Beyond {@link #bytesMax} entries are dropped all the same. */
+    /** The last index that no backup needs. A log beyond {@link #bytesMax} is compacted regardless. */
     public long lastRead(long nanos) {
         return nanos - readerNanos < READER_NANOS ? readerIndex : Long.MAX_VALUE;
     }

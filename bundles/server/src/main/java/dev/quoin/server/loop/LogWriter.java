@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log on an executor of its own, or on the caller's thread where the caller may wait for the disk.
+ * Writes the WAL, on the log's thread or on the thread of a caller that may wait for the disk.
  *
- * <p>A hard state that only moves the commit index need not be durable, so it waits here for the next write that is: one
- * write and one sync for each group of entries. If none comes, the next tick writes it without a sync, because offline
- * tools such as the v2 backup read the log only up to its commit index. Every write holds the monitor, so that both ways
- * of writing keep one order.
+ * <p>A hard state that only moves the commit index need not be durable, so it is postponed to the next write of
+ * entries: each group of entries costs one write and one sync. If no entries come, the next tick writes it without a
+ * sync, because offline tools such as the v2 backup read the log only up to its commit index. Every write holds this
+ * object's monitor, which orders the writes of different threads.
  */
 public final class LogWriter {
 
@@ -63,7 +63,7 @@ public final class LogWriter {
         return stall;
     }
 
-    /** Starts the periodic work. The timer's thread. */
+    /** Queues a write of the postponed hard state, if there is one. The timer's thread. */
     void tick() {
         if (!flushing && !pending.get().isEmpty()) {
             flushing = true;
@@ -94,8 +94,9 @@ public final class LogWriter {
     }
 
     /**
-     * Makes a snapshot from the leader durable on the executor, then runs {@code persisted} there. First its file, then the
-     * log's mark, then the hard state that commits it: a crash in between leaves the state before it.
+     * Makes a snapshot from the leader durable on the executor, then runs {@code persisted} there. It writes the
+     * snapshot's file, the WAL's snapshot record, and then the hard state that commits it. A crash in between leaves
+     * the earlier state.
      */
     void installThen(Snapshot snapshot, HardState hardState, Runnable persisted) {
         executor.submit(() -> {
@@ -153,7 +154,10 @@ public final class LogWriter {
         bytesWritten = log.bytesWritten();
     }
 
-    /** Writes a snapshot mark; the hard state before it covers its index. Any thread that may wait for the disk. */
+    /**
+     * Writes the WAL's snapshot record, after a hard state that commits its index. Any thread that may wait for the
+     * disk.
+     */
     public synchronized void saveMark(SnapshotMark mark) throws IOException {
         flush();
         log.saveMark(mark);
@@ -161,8 +165,8 @@ public final class LogWriter {
     }
 
     /**
-     * Says that entries up to an index are no longer needed and deletes old segments, which may take long: writes go on
-     * meanwhile.
+     * Releases the entries up to an index, and deletes old segments. The deletion may take long, and does not block
+     * writes.
      */
     public int release(long index, int keepSegments) throws IOException {
         synchronized (this) {
@@ -177,11 +181,11 @@ public final class LogWriter {
     }
 
     /**
-     * Ends the executor and closes the log, which stays open, its last hard state unwritten, where somebody does not come back
-     * from the disk: he holds the monitor, and the file may still be written to.
+     * Stops the executor and closes the log. If a writing thread is still blocked on the disk, the log stays open and
+     * the postponed hard state is not written: that thread holds the monitor, and may still write to the file.
      *
-     * @param othersEnded whether nobody else who writes is left
-     * @param left whose log is left open for another member, as far as it is durable; null closes it
+     * @param othersEnded whether all other threads that write the log have ended
+     * @param left the state machine whose durable entries are left to the next member instance, or null
      */
     void close(boolean othersEnded, @Nullable Raft left) throws IOException {
         executor.close();
@@ -206,7 +210,7 @@ public final class LogWriter {
         }
     }
 
-    /** Carries a failed write out of an executor. */
+    /** Wraps the {@link IOException} of a write, so that it ends the executor. */
     static final class LogFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

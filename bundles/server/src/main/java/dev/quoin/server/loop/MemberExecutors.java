@@ -5,15 +5,15 @@ import dev.quoin.api.server.MemberException;
 import java.util.function.Consumer;
 
 /**
- * Makes everything of a member that runs by itself, so that a simulation can run whole members on one thread with its own
- * time. Nothing in this bundle makes a thread otherwise, but what opens and closes a member in a framework.
+ * Creates all executors, pools and timers of a member, so that a simulation can run whole members on one thread in
+ * virtual time. The only other threads of this bundle are those that open and close a member.
  */
 public interface MemberExecutors {
 
     /**
-     * An executor, not started.
+     * An executor that is not started yet.
      *
-     * @param afterBurst run on the executor after each run of tasks, and once at start
+     * @param afterBurst runs on the executor after each burst of tasks, and once at its start
      */
     SerialExecutor serial(String name, Runnable afterBurst);
 
@@ -26,10 +26,10 @@ public interface MemberExecutors {
     /** Runs tasks that may take long, several at once. */
     interface Pool extends AutoCloseable {
 
-        /** Hands a task over; false where the pool is closed or too many wait. What it throws is only logged. */
+        /** Queues a task; false if the pool is closed or its queue is full. An exception of the task is only logged. */
         boolean execute(Runnable task);
 
-        /** The same for a task that answers a request: if it throws, {@code failed} answers, so that the client does not wait. */
+        /** Queues a task that answers a request. If the task throws, {@code failed} gets an error for the client. */
         default boolean execute(Runnable task, Consumer<MemberException> failed) {
             return execute(() -> {
                 try {
@@ -42,21 +42,21 @@ public interface MemberExecutors {
             });
         }
 
-        /** Lets what was handed over come to its end, for a bounded time. */
+        /** Waits for the queued tasks, for a bounded time. */
         @Override
         void close();
     }
 
-    /** Runs short tasks at their time, one at a time; what one throws is logged and ends no other. */
+    /** Runs short tasks at their time, one at a time. An exception of a task is logged, and cancels no task. */
     interface Timer extends AutoCloseable {
 
-        /** Runs a task every so many milliseconds, first after one interval; runs that were missed are not made up for. */
+        /** Runs a task every {@code millis}, first after one interval. Missed runs are skipped. */
         void every(long millis, Runnable task);
 
-        /** Runs a task once, so many milliseconds from now. */
+        /** Runs a task once, after {@code millis}. */
         void after(long millis, Runnable task);
 
-        /** Forgets what is to come and lets what runs come to its end, for a bounded time. */
+        /** Cancels the scheduled tasks, and waits for a running one for a bounded time. */
         @Override
         void close();
     }

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Other members' messages on their way to Raft's thread, bounded in number and bytes. Where too many wait, those that carry
- * entries or are sent again anyway are passed over; votes and answers, which are small and few, only at twice the bound.
+ * The queue of other members' messages for Raft's thread, bounded in count and bytes. At the bound on the count,
+ * appends, heartbeats, proposals and read requests are dropped. Votes and responses, which are small and few, are
+ * dropped only at twice that count.
  */
 final class MessageInbox {
 
@@ -23,7 +24,7 @@ final class MessageInbox {
         this.executor = executor;
     }
 
-    /** Hands a message to the executor; false where it was passed over. Any thread. */
+    /** Queues a message for {@code step}; false if it was dropped. Any thread. */
     boolean take(Message message, Consumer<Message> step) {
         long bytes = bytes(message);
         int most = sentAgain(message) ? WAITING_MAX : 2 * WAITING_MAX;
@@ -57,8 +58,9 @@ final class MessageInbox {
     }
 
     /**
-     * Whether a message brings entries that there is no room for. Acknowledged, they would be kept until they are applied and
-     * a snapshot covers them. A leader sends them again; a forwarded proposal times out, unless it is small.
+     * Whether a message has entries for which there is no memory: once accepted, they stay on the heap until a snapshot
+     * covers them. The leader repeats a dropped append, and a dropped proposal times out. Small proposals are never
+     * dropped.
      */
     static boolean overloads(Message message, ApplyLoop applyLoop, LogBacklog backlog) {
         return switch (message.type()) {

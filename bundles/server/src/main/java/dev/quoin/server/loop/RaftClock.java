@@ -4,19 +4,20 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
 
 /**
- * Decides which ticks reach Raft. Raft's thread, but for {@link #standBack}.
+ * Decides which ticks reach Raft. Raft's thread, except for {@link #standBack}.
  *
- * <p>As in etcd, time stops while the member waits for its own disk, so members whose disks are equally slow do not time each
- * other out. A leader's time goes on for one election time-out: it sends heartbeats meanwhile, and may transfer leadership.
+ * <p>As in etcd, the clock stops while the member waits for its own disk, so that members with equally slow disks do
+ * not time each other out. A leader's clock runs on for one election timeout, in which it sends heartbeats and may
+ * transfer leadership.
  */
 final class RaftClock {
 
-    /** Election time-outs without a leader that a member which stands back leaves to the others; each needs at most two. */
+    /** For how many election timeouts without a leader a member stands back. Another member campaigns within two. */
     static final int STAND_BACK_TIMEOUTS = 4;
 
     /**
-     * How much slower time passes without a leader on a slow disk. A request for votes leaves only after a sync, so time-outs that
-     * are spread over less than a few syncs split every vote.
+     * How much slower the clock runs while there is no leader and the disk is slow. A vote request is sent only after a
+     * sync, so randomised timeouts that differ by less than a few syncs would split every vote.
      */
     static final int SLOW_DISK_FACTOR = 3;
 
@@ -38,7 +39,7 @@ final class RaftClock {
         this.departedLeader = departedLeader;
     }
 
-    /** From now on this member campaigns only where the others elect no leader, as when it alone has the newest entries. */
+    /** From now on this member campaigns only if the others elect no leader, as when only it has the newest entries. */
     void standBack() {
         standsBack = true;
     }
@@ -74,7 +75,7 @@ final class RaftClock {
         }
     }
 
-    /** Several units at once for a member that knows no leader, so that it need not wait for a whole election time-out. */
+    /** Gives Raft several ticks at once, unless a leader is known or this member stands back. */
     void advance(int ticks) {
         for (int i = 0; i < ticks && raft.leader() == Raft.NONE && !standsBack; i++) {
             raft.tick();
@@ -85,7 +86,10 @@ final class RaftClock {
         return slowDisk && raft.leader() == Raft.NONE && ++slowTicks % SLOW_DISK_FACTOR != 0;
     }
 
-    /** Without ticks the leader's lease would never end, and Raft would ignore every request for a vote. */
+    /**
+     * Whether this tick is withheld because the member stands back. The leader is forgotten after one election timeout:
+     * without ticks its lease would never end, and Raft would ignore every vote request.
+     */
     private boolean defers() {
         if (!standsBack) {
             return false;

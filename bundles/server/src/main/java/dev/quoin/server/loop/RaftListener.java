@@ -3,7 +3,7 @@ package dev.quoin.server.loop;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
 
-/** Is told what Raft says. Raft's thread; must not block. */
+/** Receives Raft's events. Called on Raft's thread, and must not block. */
 public interface RaftListener {
 
     /** Leader, role or term changed. */

@@ -2,30 +2,16 @@ package dev.quoin.server.loop;
 
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfState;
-import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
-import dev.quoin.api.raft.ReadState;
-import dev.quoin.api.raft.Ready;
-import dev.quoin.api.raft.Snapshot;
-import dev.quoin.api.raft.SoftState;
-import dev.quoin.api.raft.Urgent;
 import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the Raft state machine and does what its {@link Ready} says: send at once, persist, then send acks and votes, apply
- * what is committed, advance.
- *
- * <p>At most one Ready is outstanding; what is proposed while it is being persisted goes into the next one, and so into the
- * next sync. Where this member is the only voter there is nobody to step down for, and the log is written on this thread:
- * a lone request then costs no hand-over.
+ * Owns the Raft state machine, and is the other threads' way to it: each input becomes a task of Raft's executor. After
+ * each burst of tasks, {@link ReadyHandler} carries out the resulting work.
  */
 public final class RaftLoop {
 
@@ -34,7 +20,6 @@ public final class RaftLoop {
     private final LoopSettings settings;
     private final LogWriter logWriter;
     private final ApplyLoop applyLoop;
-    private final Transport transport;
     private final SerialExecutor executor;
     private final MessageInbox inbox;
     private final ForwardedProposals forwarded;
@@ -43,12 +28,9 @@ public final class RaftLoop {
     private final DepartedLeader departedLeader;
     private final RaftStatus status;
     private final RaftClock clock;
-    private volatile boolean timeWaits;
-    private @Nullable RaftListener listener;
-    private boolean outstanding;
-    private SoftState softState = new SoftState(Raft.NONE, RaftRole.FOLLOWER);
+    private final ReadyHandler readyHandler;
+    private volatile boolean tickQueued;
     private boolean electsAlone;
-    private boolean broken;
 
     /** The index of the last snapshot that this member saved. */
     private long savedIndex;
@@ -65,7 +47,6 @@ public final class RaftLoop {
         this.settings = settings;
         this.logWriter = logWriter;
         this.applyLoop = applyLoop;
-        this.transport = transport;
         this.executor = executors.serial("quoin-raft", this::work);
         this.inbox = new MessageInbox(executor);
         this.forwarded = new ForwardedProposals(raft, logWriter.backlog());
@@ -74,44 +55,44 @@ public final class RaftLoop {
         this.departedLeader = new DepartedLeader(id);
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
-        status.observe(raft, softState);
+        this.readyHandler = new ReadyHandler(raft, logWriter, applyLoop, transport, executor, status, clock, forwarded);
+        readyHandler.publishStatus();
     }
 
     /** Starts the three executors. */
     public void start(Applier applier, RaftListener raftListener) {
-        listener = raftListener;
         logWriter.start(raftListener);
         applyLoop.start(applier, raftListener);
-        executor.start(e -> {
-            broken = true;
-            raftListener.fatal("failed to save Raft hard state and entries, or to apply", e);
-        });
+        readyHandler.start(raftListener);
     }
 
-    /** Lets one unit of time pass. The timer's thread, which sees a stalled disk when Raft's own waits for it. */
+    /**
+     * Advances Raft's clock by one tick. Called on the timer's thread, which can notice a stalled disk even while
+     * Raft's thread is blocked on it.
+     */
     public void tick() {
         if (stall.begins() && settings.slowDiskTransfer()) {
             executor.submit(() -> stepDown.transferLeadership(raft, id));
         }
         logWriter.tick();
-        // A thread that was held up has heard nobody meanwhile, so that it must not count the time either.
-        if (!timeWaits) {
-            timeWaits = true;
+        // At most one tick is queued. A blocked Raft thread has handled no heartbeat either, so the ticks that it
+        // missed must not start an election.
+        if (!tickQueued) {
+            tickQueued = true;
             executor.submit(this::passTime);
         }
     }
 
     private void passTime() {
-        timeWaits = false;
-        clock.tick(outstanding, stall.stalled());
+        tickQueued = false;
+        clock.tick(readyHandler.outstanding(), stall.stalled());
         stepDown.tick(raft);
         forwarded.tick();
     }
 
     /**
-     * Lets this member elect itself as soon as it is the only voter: nobody else could win, so there is nothing to wait for.
-     * Raft does not campaign while a change of the configuration waits to be applied, so an initial member, or one that
-     * replays its log, tries again after each.
+     * Makes this member campaign as soon as it is the only voter, without an election timeout. Raft does not campaign
+     * while a configuration change is unapplied, so a bootstrapping or replaying member tries again after each change.
      */
     public void electWhenAlone() {
         executor.submit(() -> {
@@ -120,7 +101,7 @@ public final class RaftLoop {
         });
     }
 
-    /** From now on this member campaigns only where the others elect no leader. */
+    /** From now on this member campaigns only if the others elect no leader. */
     public void standBack() {
         clock.standBack();
     }
@@ -162,12 +143,12 @@ public final class RaftLoop {
         });
     }
 
-    /** Asks for a read index. */
+    /** Asks for a read index; the answer goes to {@link RaftListener#confirmed}. */
     public void readIndex(byte[] context) {
         executor.submit(() -> raft.readIndex(context));
     }
 
-    /** Takes another member's message; false where it was passed over because too much waits. */
+    /** Queues another member's message; false if it was dropped because a queue or the log is full. */
     public boolean receive(Message message) {
         return !MessageInbox.overloads(message, applyLoop, backlog()) && inbox.take(message, this::step);
     }
@@ -186,24 +167,24 @@ public final class RaftLoop {
         clock.heard(message.from());
     }
 
-    /** A message to a member was lost. */
+    /** Reports that a message to this member was lost. */
     public void unreachable(long member) {
         executor.submit(() -> raft.reportUnreachable(member));
     }
 
-    /** A member's process is gone. Called repeatedly. */
+    /** Reports that a member's peer URLs refuse connections. Called repeatedly. */
     public void departed(long member) {
         if (member == status.leader() && settings.earlyElection()) {
             executor.submit(() -> departedLeader.departed(raft, member));
         }
     }
 
-    /** How sending a snapshot ended. */
+    /** Reports the outcome of sending a snapshot. */
     public void snapshotSent(long member, boolean received) {
         executor.submit(() -> raft.reportSnapshot(member, received));
     }
 
-    /** Lets time pass at once for a member that knows no leader, so that it need not wait for a whole election time-out. */
+    /** Advances the clock by several ticks if no leader is known, which shortens the first election timeout. */
     void advance(int ticks) {
         executor.submit(() -> clock.advance(ticks));
     }
@@ -213,27 +194,30 @@ public final class RaftLoop {
         applyLoop.run(task);
     }
 
-    /** Puts an applied configuration change into force; completes with the configuration. Waits for Raft's thread. */
+    /** Applies a committed configuration change, and returns the new configuration. Waits for Raft's thread. */
     public ConfState applyConfChange(ConfChange change) {
         return executor.ask(() -> changeConfiguration(change));
     }
 
-    /** Forgets the log up to an index. */
+    /** Drops the log in memory up to an index. */
     public void compact(long index) {
         executor.submit(() -> raft.compact(Math.min(index, raft.applied())));
     }
 
-    /** A snapshot is durable: the entries up to it may go whenever the log is too large. */
+    /** Reports a durable snapshot: the entries up to its index may be dropped whenever the log is too large. */
     public void snapshotSaved(long index) {
         executor.submit(() -> savedIndex = Math.min(index, raft.applied()));
     }
 
-    /** Runs a question on Raft's thread. */
+    /** Runs a task with the state machine on Raft's thread. */
     public void inspect(Consumer<Raft> question) {
         executor.submit(() -> question.accept(raft));
     }
 
-    /** Whether every acknowledged write is known to be applied once this index is, so that a local read is linearizable. */
+    /**
+     * Whether this member is the only voter, leads, and has all acknowledged writes once it has applied this index. A
+     * local read is then linearizable.
+     */
     public boolean soleLeaderAt(long appliedIndex) {
         return status.soleLeaderAt(appliedIndex);
     }
@@ -257,11 +241,11 @@ public final class RaftLoop {
     }
 
     /**
-     * Ends the executors and closes the log. The apply thread goes first: it may be waiting for Raft's thread. What is committed
-     * but not applied then is applied by the next start.
+     * Stops the executors and closes the log. The apply thread stops first, because it may be waiting for Raft's
+     * thread. The next start applies the committed entries that are left.
      *
-     * @param another whether another member of this process follows, to which the log is left open
-     * @return whether nothing runs any more
+     * @param another whether the log is left open for a new member instance in this process
+     * @return whether the apply thread and Raft's thread have ended
      */
     public boolean close(boolean another) throws IOException {
         boolean applied = applyLoop.close();
@@ -272,146 +256,23 @@ public final class RaftLoop {
 
     private ConfState changeConfiguration(ConfChange change) {
         ConfState state = raft.applyConfChange(change);
-        status.observe(raft, softState);
-        // Soon, not now: the entry of this change still counts as waiting to be applied.
+        readyHandler.publishStatus();
+        // As a task of its own: until this call returns, the change's entry may still count as unapplied.
         executor.submit(this::electIfAlone);
         return state;
     }
 
     private void electIfAlone() {
-        if (electsAlone && status.soleVoter() && softState.leader() == Raft.NONE) {
+        if (electsAlone && status.soleVoter() && status.leader() == Raft.NONE) {
             raft.campaign();
         }
     }
 
-    /** Takes each Ready until one has to wait for the log's thread or nothing is left to do. */
+    /** Runs after each burst of tasks on Raft's thread. */
     private void work() {
         if (raft.logBytes() > backlog().bytesMax()) {
             raft.compactToSize(savedIndex, backlog().bytesMax());
         }
-        while (!broken && !outstanding && raft.hasReady()) {
-            handle(raft.ready());
-        }
-        if (outstanding && !broken) {
-            sendUrgent();
-        }
-        status.observe(raft, softState);
-    }
-
-    /** What need not wait for the write that is going on, also that somebody else leads by now. */
-    private void sendUrgent() {
-        tellLeadership(raft.softState());
-        Urgent urgent = raft.urgent();
-        for (ReadState read : urgent.readStates()) {
-            raftListener().confirmed(read);
-        }
-        if (!urgent.messages().isEmpty()) {
-            transport.send(urgent.messages());
-        }
-    }
-
-    private void tellLeadership(SoftState now) {
-        if (now.leader() != softState.leader() || now.role() != softState.role()) {
-            softState = now;
-            status.observe(raft, softState);
-            forwarded.again();
-            raftListener().leadership(now, status.term());
-        }
-    }
-
-    private void handle(Ready ready) {
-        SoftState changed = ready.softState();
-        if (changed != null) {
-            tellLeadership(changed);
-        }
-        for (ReadState read : ready.readStates()) {
-            raftListener().confirmed(read);
-        }
-        if (!ready.messages().isEmpty()) {
-            transport.send(ready.messages());
-        }
-        HardState hardState = ready.hardState();
-        HardState unwritten = hardState == null ? HardState.EMPTY : hardState;
-        Snapshot snapshot = ready.snapshot();
-        if (snapshot != null) {
-            outstanding = true;
-            logWriter.installThen(
-                    snapshot,
-                    unwritten,
-                    () -> executor.submit(() -> {
-                        outstanding = false;
-                        applyLoop.restore(snapshot);
-                        sendAcksAndVotesThenAdvance(ready);
-                    }));
-        } else if (!ready.mustSync()) {
-            if (hardState != null) {
-                logWriter.postpone(hardState);
-            }
-            finish(ready);
-        } else if (status.soleVoter()) {
-            logWriter.saveAlone(unwritten, ready.entries(), softState.role() == RaftRole.LEADER);
-            finish(ready);
-        } else {
-            outstanding = true;
-            applyEarly(ready);
-            logWriter.saveThen(
-                    unwritten,
-                    ready.entries(),
-                    () -> executor.submit(() -> {
-                        outstanding = false;
-                        finishPersisted(ready);
-                    }));
-        }
-    }
-
-    /** Committed entries that are durable here already need not wait for this Ready's own write. */
-    private void applyEarly(Ready ready) {
-        if (!needsOwnWrite(ready)) {
-            apply(ready.committedEntries());
-        }
-    }
-
-    private void finishPersisted(Ready ready) {
-        if (needsOwnWrite(ready)) {
-            apply(ready.committedEntries());
-        }
-        sendAcksAndVotesThenAdvance(ready);
-    }
-
-    private void finish(Ready ready) {
-        // Advance first: what the advance commits is then ready before an inline apply takes its time.
-        sendAcksAndVotesThenAdvance(ready);
-        status.observe(raft, softState);
-        apply(ready.committedEntries());
-    }
-
-    private void sendAcksAndVotesThenAdvance(Ready ready) {
-        if (!ready.messagesAfterPersist().isEmpty()) {
-            transport.send(ready.messagesAfterPersist());
-        }
-        raft.advance();
-        clock.written();
-    }
-
-    private static boolean needsOwnWrite(Ready ready) {
-        List<Entry> committed = ready.committedEntries();
-        List<Entry> entries = ready.entries();
-        return !committed.isEmpty()
-                && !entries.isEmpty()
-                && committed.get(committed.size() - 1).index() >= entries.get(0).index();
-    }
-
-    private void apply(List<Entry> entries) {
-        if (entries.isEmpty()) {
-            return;
-        }
-        if (status.soleVoter() && executor.quiet() && applyLoop.tryApply(entries)) {
-            return;
-        }
-        applyLoop.submit(entries);
-    }
-
-    private RaftListener raftListener() {
-        return Objects.requireNonNull(listener, "not started");
+        readyHandler.work();
     }
 }

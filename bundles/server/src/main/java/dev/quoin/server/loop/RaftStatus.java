@@ -5,7 +5,7 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.SoftState;
 
-/** Where this member stands in its group, for other threads to see; observed on Raft's thread. */
+/** The leader, term and commit index, written on Raft's thread for other threads to read. */
 final class RaftStatus {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -15,8 +15,8 @@ final class RaftStatus {
     private boolean soleVoter;
 
     /**
-     * Leader, only voter, and an entry of the own term is committed: whatever was acknowledged is applied here once this
-     * index is, since what an earlier process had acknowledged lies before it. {@link #NEVER} while that is not so.
+     * The first commit index of this member's term, while it leads as the only voter; otherwise {@link #NEVER}. All
+     * writes that earlier leaders or processes acknowledged lie before that index.
      */
     private volatile long soleLeaderFrom = NEVER;
 
@@ -30,7 +30,7 @@ final class RaftStatus {
         this.id = id;
     }
 
-    /** Takes over how things are. */
+    /** Copies Raft's present state. */
     void observe(Raft raft, SoftState softState) {
         term = raft.term();
         leader = softState.leader();
@@ -52,7 +52,7 @@ final class RaftStatus {
         }
     }
 
-    /** Whether this member alone makes up the group's voters. Raft's thread. */
+    /** Whether this member is the only voter. Raft's thread. */
     boolean soleVoter() {
         return soleVoter;
     }

@@ -4,35 +4,35 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs tasks one after the other in the order they were submitted, and a closing piece of work after each burst of them.
- * Any thread, unless a method says otherwise.
+ * Runs tasks one at a time in the order of submission, and a fixed {@code afterBurst} task whenever the queue has
+ * become empty. Any thread may call it.
  */
 public interface SerialExecutor extends AutoCloseable {
 
     /**
-     * Begins to run what was and will be submitted, after the closing piece of work once. Called once.
+     * Runs {@code afterBurst} once, and then the tasks, including those submitted earlier. Called once.
      *
-     * @param onFailure told about a task that threw; the executor ends
+     * @param onFailure gets the exception of a task, which also ends the executor
      */
     void start(Consumer<Throwable> onFailure);
 
-    /** Hands a task over; it is dropped silently once the executor is closed. */
+    /** Queues a task. A closed executor drops it silently. */
     void submit(Runnable task);
 
-    /** Whether nothing waits to be run. */
+    /** Whether the queue is empty. */
     boolean quiet();
 
-    /** Runs a question on the executor and waits for its answer; at once where the caller is on the executor. */
+    /** Runs a task on the executor and waits for its result. A caller on the executor runs it directly. */
     <T> T ask(Supplier<T> question);
 
     /**
-     * Lets run what was submitted so far, then ends the executor and waits for that, for a bounded time, unless the caller is on
-     * it.
+     * Runs the queued tasks and ends the executor. Waits for that for a bounded time, unless the caller is on the
+     * executor.
      */
     @Override
     void close();
 
-    /** Whether nothing runs on the executor any more once {@link #close} has returned; false where a task does not end. */
+    /** After {@link #close}: whether the executor has ended. False if a task is still blocked. */
     default boolean ended() {
         return true;
     }

@@ -3,7 +3,7 @@ package dev.quoin.server.loop;
 import dev.quoin.api.raft.Snapshot;
 import java.io.IOException;
 
-/** Where a snapshot that came from the leader is kept. The log's thread. */
+/** Stores the snapshots that the leader sends. Called on the log's thread. */
 @FunctionalInterface
 public interface SnapshotStorage {
 

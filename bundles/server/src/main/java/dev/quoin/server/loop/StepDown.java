@@ -10,10 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whom a leader with a stalled disk transfers leadership to: an active voter that has everything committed, so that it can go on at
- * once, and has quickly written what hangs here, so that its own disk is known to work: disks of one machine or one storage system
- * stall together. Where there is none the leader stays; and it does not transfer it again and again, which would only move the
- * trouble around a cluster whose disks are slow in turns. Raft's thread.
+ * Transfers leadership away from a leader whose disk has stalled. Raft's thread.
+ *
+ * <p>The successor is an active voter that has all committed entries, and has promptly written entries that are stalled
+ * here. That shows that its own disk works, which matters because disks of one machine or storage system stall
+ * together. Without such a voter the leader stays. Transfers back off exponentially, so that leadership does not circle
+ * among members whose disks are slow in turn.
  */
 final class StepDown {
 
@@ -21,7 +23,7 @@ final class StepDown {
     private static final long BACK_OFF_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
     private static final long BACK_OFF_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
-    /** After so long without a stall the next one counts as the first. */
+    /** After this long without a transfer, the back-off starts again from its minimum. */
     private static final long FORGOTTEN_NANOS = 2 * BACK_OFF_NANOS_MAX;
 
     private final Clock clock;
@@ -39,7 +41,9 @@ final class StepDown {
         slow.tick(raft);
     }
 
-    /** Begins to transfer leadership if this member leads and somebody can follow; whether it does. */
+    /**
+     * Starts a transfer if this member leads, a successor exists and the back-off has passed. Returns whether it did.
+     */
     boolean transferLeadership(Raft raft, long self) {
         if (raft.softState().role() != RaftRole.LEADER) {
             return false;
@@ -72,7 +76,7 @@ final class StepDown {
     private long successor(Status status, long self) {
         long best = Raft.NONE;
         Status.Progress own = status.progress().get(self);
-        // A leader that was removed leads for a moment, and has no progress of its own.
+        // A removed leader has no progress entry, but leads until it steps down.
         long written = own == null ? 0 : own.match();
         long bestMatch = Math.max(written, status.hardState().commit() - 1);
         for (Map.Entry<Long, Status.Progress> member : status.progress().entrySet()) {

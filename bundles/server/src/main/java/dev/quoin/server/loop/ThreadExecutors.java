@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** MemberExecutors, pools and timers on daemon threads of their own; none of them is ever interrupted. */
+/** Executors, pools and timers on daemon threads of their own, which are never interrupted. */
 public final class ThreadExecutors implements MemberExecutors {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadExecutors.class);
@@ -26,7 +26,7 @@ public final class ThreadExecutors implements MemberExecutors {
         this(EXECUTOR_CLOSE_MAX);
     }
 
-    /** With another time for which closing an executor waits. */
+    /** @param executorCloseMax how long closing a {@link SerialExecutor} waits for its thread */
     ThreadExecutors(Duration executorCloseMax) {
         this.executorCloseMax = executorCloseMax;
     }
@@ -74,7 +74,7 @@ public final class ThreadExecutors implements MemberExecutors {
         };
     }
 
-    /** Threads come with the first tasks and go when there is nothing to do. */
+    /** A pool whose threads start on demand, and end when idle. */
     private static final class ThreadPool implements Pool {
         private final String name;
         private final ThreadPoolExecutor executor;
@@ -131,7 +131,7 @@ public final class ThreadExecutors implements MemberExecutors {
             try {
                 executor.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
-                // Closed: nothing is to come any more.
+                // The timer is closed, so the task is dropped.
                 LOG.trace("passed over", e);
             }
         }

@@ -3,16 +3,16 @@ package dev.quoin.server.loop;
 import java.util.function.IntSupplier;
 
 /**
- * Lets the first election of several members come sooner: as soon as more than one other can be reached, most of an election
- * time-out passes at once. With fewer nobody could be elected, so after 5 s nobody looks any more. The rules are etcd's for
- * {@code --initial-election-tick-advance}. Runs on the timer's thread.
+ * Shortens the first election timeout, by etcd's rules for {@code --initial-election-tick-advance}. As soon as two
+ * other members can be reached, Raft's clock jumps by most of an election timeout. Polls for that during the first 5 s,
+ * on the timer's thread.
  */
 public final class TickAdvance implements Runnable {
 
     private static final long LOOK_MILLIS = 50;
     private static final int LOOKS_MAX = 100;
 
-    /** Time in which a leader that there is already can be heard. */
+    /** Ticks that are not skipped, so that an existing leader's heartbeat can arrive first. */
     private static final int TICKS_LEFT = 2;
 
     private final IntSupplier reachable;
@@ -29,7 +29,6 @@ public final class TickAdvance implements Runnable {
         this.electionTicks = electionTicks;
     }
 
-    /** Looks, and goes on looking. */
     @Override
     public void run() {
         if (reachable.getAsInt() > 1) {

@@ -9,12 +9,12 @@ public final class Ticker implements AutoCloseable {
         timer = executors.timer("quoin-timer");
     }
 
-    /** Runs a task every so many milliseconds, first after one interval. */
+    /** Runs a task every {@code millis}, first after one interval. */
     public void every(long millis, Runnable task) {
         timer.every(millis, task);
     }
 
-    /** Runs a task once, so many milliseconds from now. */
+    /** Runs a task once, after {@code millis}. */
     public void after(long millis, Runnable task) {
         timer.after(millis, task);
     }

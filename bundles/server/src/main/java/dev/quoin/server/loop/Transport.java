@@ -7,13 +7,12 @@ import java.util.List;
 @FunctionalInterface
 public interface Transport {
 
-    /** A transport for a member that has nobody to talk to. */
+    /** Drops all messages, for a member without peers. */
     Transport NONE = messages -> {};
 
-    /** Sends messages, each to the member it names. */
     void send(List<Message> messages);
 
-    /** Whether any other member can be reached; one that cannot tell says yes. */
+    /** Whether any other member can be reached. True if the transport does not know. */
     default boolean reachesAnybody() {
         return true;
     }

@@ -1,4 +1,7 @@
-/** The three threads of a member: Raft, log, apply. Raft's thread owns the state machine and does no I/O unless this member is the only voter; the log's thread makes entries durable; the apply thread turns committed entries into state. */
+/**
+ * The three threads of a member. Raft's thread owns the state machine, and does no I/O unless this member is the only
+ * voter. The log's thread makes entries durable. The apply thread applies committed entries to the store.
+ */
 @NullMarked
 package dev.quoin.server.loop;
 

@@ -8,7 +8,7 @@ import dev.quoin.server.membership.NoPeers;
 import java.io.IOException;
 import java.util.List;
 
-/** The member's transport before it is open too: until then nobody can be reached. Opened once, before the executors start. */
+/** A transport that drops all messages until the real one is opened. That happens once, before the executors start. */
 final class DeferredTransport implements PeerTransport {
 
     private volatile PeerTransport open = new NoPeers();

@@ -26,15 +26,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other members as this one deals with them: messages go out as they are, snapshots by a way of their own, and what
- * comes in is handed to Raft's thread.
+ * Connects Raft to the {@link PeerTransport}. Outgoing snapshots go to the {@link SnapshotSender}, and incoming ones to
+ * the {@link SnapshotReceiver}. All other messages pass directly between the transport and the {@link RaftLoop}.
  */
 public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 
-    /** Tells the member that it is no part of its cluster any more. */
+    /** Learns that this member was removed from its cluster. */
     public interface Removal {
 
-        /** Some other member says so. Any thread. */
+        /** Another member has refused this one as removed. Any thread. */
         void removedFromCluster(long toldBy);
     }
 
@@ -54,30 +54,30 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
         this.traffic = traffic;
     }
 
-    /** Tells who takes what comes in. Once, before {@link #open}. */
+    /** Sets the handlers of messages and snapshots. Called once, before {@link #open}. */
     public void connect(RaftLoop raftLoop, SnapshotSender snapshotSender, SnapshotReceiver snapshotReceiver) {
         loop = raftLoop;
         sender = snapshotSender;
         receiver = snapshotReceiver;
     }
 
-    /** The transport; nobody can be reached through it before {@link #open}. */
+    /** The transport. It reaches no member before {@link #open}. */
     public PeerTransport transport() {
         return transport;
     }
 
-    /** Begins to talk to the members. */
+    /** Opens the transport, and adds the known members to it. */
     public void open(PeerTransports transports, LocalPeer local, Collection<ClusterMember> joined) {
         PeerTransport opened = transports.open(local, this);
         transport.open(opened);
-        // One that joins knows the members before its log does.
+        // A joining member has fetched the member list, which its own log does not have yet.
         joined.stream()
                 .filter(member -> member.id() != self)
                 .forEach(member -> opened.putPeer(member.id(), member.peerUrls()));
         putMembers();
     }
 
-    /** Gives the transport the members as they are now. */
+    /** Adds the present members to the transport, or updates their URLs. */
     public void putMembers() {
         for (ClusterMember member : membership.members()) {
             if (member.id() != self) {
@@ -86,7 +86,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
         }
     }
 
-    /** How many members can be reached. */
+    /** How many other members can be reached. */
     public int active() {
         int active = 0;
         for (ClusterMember member : membership.members()) {
@@ -127,7 +127,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     @Override
     public boolean received(Message message) {
         traffic.received(message);
-        // A snapshot without its database would leave the member without its keys.
+        // A SNAP message on this path has no database, and installing it would lose all keys.
         return message.type() != MessageType.SNAP && !removed(message.from()) && loop().receive(message);
     }
 
