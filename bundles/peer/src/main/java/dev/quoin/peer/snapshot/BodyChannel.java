@@ -15,7 +15,7 @@ import java.nio.channels.WritableByteChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The body of a request as a channel that blocks while the connection takes no more. One thread writes. */
+/** A request body as a channel that blocks while the connection is not writable. One thread writes. */
 final class BodyChannel implements WritableByteChannel {
     private static final int PART_BYTES_MAX = 64 << 10;
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -30,7 +30,7 @@ final class BodyChannel implements WritableByteChannel {
         var unused = answer.whenComplete((given, failure) -> wake());
     }
 
-    /** To be put into the connection's pipeline. */
+    /** A handler for the connection's pipeline, which wakes the writer when the connection is writable again. */
     ChannelHandler writability() {
         return new ChannelInboundHandlerAdapter() {
             @Override

@@ -8,11 +8,14 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's body as a stream. An event loop adds its parts and a worker reads them; what waits between the two is bounded by
- * making the first wait.
+ * A request body as an input stream. An event loop adds chunks, and a worker reads them. The event loop stops reading
+ * from the connection while the queue between them is full.
  */
 final class BodyStream extends InputStream {
-    /** More than comes in while some megabytes of it are synced, so that the sender need not wait for the disk each time. */
+    /**
+     * The queue's bound: more than arrives during one sync of the received file, so that a sync does not stall the
+     * sender.
+     */
     private static final long WAITING_BYTES_MAX =
             Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -25,10 +28,10 @@ final class BodyStream extends InputStream {
     private @Nullable String aborted;
     private @Nullable Runnable resume;
 
-    /** The part that is being read; the worker's. */
+    /** The chunk that is being read. Worker thread only. */
     private @Nullable ByteBuffer current;
 
-    /** Takes a part; false where the next should wait for {@code next}. */
+    /** Queues a chunk. If it returns false, the caller must add no more until {@code next} has run. */
     synchronized boolean add(byte[] part, Runnable next) {
         if (finished || aborted != null || part.length == 0) {
             return true;
@@ -90,7 +93,7 @@ final class BodyStream extends InputStream {
         return current;
     }
 
-    /** The next part; null at the end. */
+    /** The next chunk; null at the end. */
     private @Nullable ByteBuffer next() throws IOException {
         Runnable go = null;
         ByteBuffer part;
@@ -119,7 +122,7 @@ final class BodyStream extends InputStream {
         return part;
     }
 
-    /** Lets a sender that waits go on: what it sends is no longer kept. */
+    /** Resumes a paused connection, and drops the rest of the body. */
     @Override
     public void close() {
         Runnable go;

@@ -11,18 +11,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** The message in front of a database, behind its length of eight bytes. Its snapshot's data goes to the receiver as it comes. */
+/**
+ * The SNAP message that precedes the database in a request, after its length in 8 bytes. The snapshot's data, the v2
+ * tree, is streamed to a {@link Keeper}.
+ */
 final class Envelope {
-    /** Four times what the v2 store's quota allows by default. */
+    /** The largest message: four times the v2 store's default quota. */
     private static final long BYTES_MAX = 4L << 30;
 
-    /** All of the message but the data. */
+    /** The largest message without the snapshot's data. */
     private static final int SMALL_FIELDS_BYTES_MAX = 1 << 20;
 
     private static final int SNAPSHOT = 9 << 3 | 2;
     private static final int DATA = 1 << 3 | 2;
 
-    /** Keeps a snapshot's data, reading it to its end. */
+    /** Reads a snapshot's data to its end, and stores it. */
     interface Keeper {
         StoredBytes keep(InputStream data) throws IOException;
     }
@@ -35,7 +38,9 @@ final class Envelope {
         this.keeper = keeper;
     }
 
-    /** Reads the message, without its snapshot's data. The texts of an early end are etcd's. */
+    /**
+     * Reads the message, and returns it without its snapshot's data. The errors for a truncated body have etcd's texts.
+     */
     Message read(InputStream body) throws IOException {
         byte[] length = body.readNBytes(Long.BYTES);
         if (length.length < Long.BYTES) {
@@ -84,7 +89,7 @@ final class Envelope {
         return data;
     }
 
-    /** Bytes that the message takes. */
+    /** The size of the message in bytes. */
     long size() {
         return size;
     }

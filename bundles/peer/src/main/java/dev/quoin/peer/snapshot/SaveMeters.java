@@ -3,7 +3,7 @@ package dev.quoin.peer.snapshot;
 import dev.quoin.api.metrics.Histogram;
 import dev.quoin.api.metrics.Meters;
 
-/** How long databases take to be stored. */
+/** The meters for the time that saving a received database takes. */
 public final class SaveMeters {
     private static final double SYNC_MIN = 0.001;
     private static final int SYNC_BOUNDS = 14;

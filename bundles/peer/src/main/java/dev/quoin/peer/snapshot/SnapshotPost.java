@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One state on its way out: a message behind its length, then the state, in chunks. Blocks; {@link #abort} from outside. */
+/**
+ * One {@code POST /raft/snapshot}, with a chunked body: the SNAP message's length, the message, and the database. It
+ * blocks, and another thread may {@link #abort} it.
+ */
 final class SnapshotPost {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotPost.class);
     private static final String PATH = "/raft/snapshot";
@@ -53,7 +56,7 @@ final class SnapshotPost {
         this.dialer = dialer;
     }
 
-    /** Why it was not taken; null if it was. */
+    /** Sends the request. Returns the reason if the receiver did not accept it, else null. */
     @Nullable
     String run(Message message, ByteSource data, SnapshotCargo cargo) throws IOException {
         Channel connected = await(dialer.dial(url, 1_000 + local.electionMillis()), 2 * RESPONSE_SECONDS_MAX);
@@ -72,7 +75,7 @@ final class SnapshotPost {
                 if (!answer.isDone() || answer.isCompletedExceptionally()) {
                     throw e;
                 }
-                // Refused before the end: the answer says why.
+                // The receiver refused the request early, and its response holds the reason.
                 LOG.debug("the other member does not want more", e);
             }
             Response given = await(answer, RESPONSE_SECONDS_MAX);
@@ -83,7 +86,7 @@ final class SnapshotPost {
         }
     }
 
-    /** Status of the answer; 0 without one. */
+    /** The HTTP status of the response; 0 if none came. */
     int status() {
         return status;
     }

@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** One state on its way in. Called on one event loop; a worker reads the body. */
+/** Receives one {@code POST /raft/snapshot}. Called on one event loop; a worker reads the body. */
 public final class SnapshotReceiver implements HttpUpload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** What receiving needs, and what is under way. */
+    /** The dependencies that all incoming transfers share, and the set of those in progress. */
     public static final class Means implements AutoCloseable {
         private final Executor workers;
         private final Clock clock;
@@ -44,7 +44,10 @@ public final class SnapshotReceiver implements HttpUpload {
         private final Set<BodyStream> underWay = ConcurrentHashMap.newKeySet();
         private volatile boolean closed;
 
-        /** {@code workers} may reject; {@code known} gives the meters of a sender, or null if that is no member. */
+        /**
+         * @param workers may reject a task
+         * @param known the meters of a sender by its id, or null if it is not a member
+         */
         public Means(Executor workers, Clock clock, Meters meters, LongFunction<@Nullable PeerMeters> known) {
             this.workers = workers;
             this.clock = clock;
@@ -53,12 +56,12 @@ public final class SnapshotReceiver implements HttpUpload {
             this.known = known;
         }
 
-        /** A sender was turned away before it said who it is. */
+        /** Counts a request that was refused before its sender's id was read. */
         public void refused() {
             TransferMeters.fromUnknown(meters).refused();
         }
 
-        /** Cuts off what is under way. */
+        /** Aborts the transfers in progress. */
         @Override
         public void close() {
             closed = true;
@@ -77,9 +80,7 @@ public final class SnapshotReceiver implements HttpUpload {
     private final BodyStream body = new BodyStream();
     private boolean started;
 
-    /**
-     * @param mediaType what the sender calls the bytes behind the message
-     */
+    /** @param mediaType the content type of the database that follows the message */
     public SnapshotReceiver(
             LocalPeer local, PeerReceiver receiver, Means means, String mediaType, HttpResponder responder) {
         this.local = local;
@@ -126,7 +127,7 @@ public final class SnapshotReceiver implements HttpUpload {
         }
     }
 
-    /** The worker. */
+    /** Runs on the worker. */
     private void receive() {
         boolean handedOver = false;
         try (body) {
@@ -154,7 +155,7 @@ public final class SnapshotReceiver implements HttpUpload {
         ErrorResponses.respond(responder, 400, headers, text);
     }
 
-    /** Saves the state that follows a message; returns whether the receiver has got both. */
+    /** Saves the database that follows a message. Returns whether both were passed to the member. */
     private boolean receive(Message message) {
         PeerMeters meters = means.known.apply(message.from());
         TransferMeters counted = meters == null ? TransferMeters.fromUnknown(means.meters) : meters.receives();

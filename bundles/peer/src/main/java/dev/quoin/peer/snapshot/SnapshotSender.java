@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends whole states to one other member, one at a time, on a thread that may block. */
+/** Sends snapshots to one other member, one at a time, on a worker thread. */
 public final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
     /**
-     * What sending needs.
+     * The dependencies that all senders share.
      *
-     * @param workers run what blocks; may reject
+     * @param workers runs the blocking transfers, and may reject one
      */
     public record Means(Dialer dialer, Executor workers, Clock clock) {}
 
@@ -57,7 +57,7 @@ public final class SnapshotSender {
         this.receiver = receiver;
     }
 
-    /** Sends in the background; while another is under way this one ends as not received. */
+    /** Sends in the background. If a transfer is in progress, this one is reported as failed. */
     public void send(Message message, ByteSource data, SnapshotCargo cargo) {
         boolean refused;
         synchronized (this) {
@@ -83,7 +83,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** Cuts off what is under way. */
+    /** Aborts the transfer in progress. */
     public void close() {
         SnapshotPost post;
         synchronized (this) {

@@ -1,4 +1,4 @@
-/** Whole databases on their way from member to member. */
+/** The transfer of snapshots between members, by {@code POST /raft/snapshot}. */
 @NullMarked
 package dev.quoin.peer.snapshot;
 
