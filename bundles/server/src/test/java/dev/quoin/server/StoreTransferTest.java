@@ -15,7 +15,7 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.snapshot.ReceivedDatabases;
-import dev.quoin.server.snapshot.StoreArchive;
+import dev.quoin.server.snapshot.StoreStream;
 import dev.quoin.snapshot.BboltImages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,7 @@ final class StoreTransferTest {
         startThree();
         WiredMember away = away();
         comeBack(away);
-        assertThat(network.lastMediaType).isEqualTo(StoreArchive.MEDIA_TYPE);
+        assertThat(network.lastMediaType).isEqualTo(StoreStream.MEDIA_TYPE);
         assertThat(away.get("k19")).isEqualTo("v199");
         await(() -> away.disk.list(AWAY).stream()
                 .noneMatch(name -> name.endsWith(".snap.store") || name.startsWith("tmp")));
@@ -74,7 +74,7 @@ final class StoreTransferTest {
     }
 
     @Test
-    void anArchiveThatCameDamagedIsRefusedAndAnotherOneComes() throws Exception {
+    void aStoreThatCameDamagedIsRefusedAndAnotherOneComes() throws Exception {
         answer(PairsFiles.FORMAT);
         startThree();
         WiredMember away = away();
@@ -112,7 +112,7 @@ final class StoreTransferTest {
     private void receive(CrashableDisk disk) throws Exception {
         ReceivedDatabases received =
                 new ReceivedDatabases(DataDirectory.of(Path.of("/c"), ""), disk, new BboltImages(disk));
-        SnapshotSink sink = received.sink(StoreArchive.MEDIA_TYPE);
+        SnapshotSink sink = received.sink(StoreStream.MEDIA_TYPE);
         sink.write(ByteBuffer.wrap(network.lastDatabase));
         received.accept(sink.finish(), network.lastSnapshot.snapshot().index());
     }

@@ -9,12 +9,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * {@code /quoin/store} on the peer port: the format of the {@linkplain StoreFiles files} that can take this member's store's
- * place, so that a leader may send its own instead of a bbolt file; 404 where there is none. etcd has no such page.
+ * {@code /quoin/store} on the peer port: the format of this member's {@linkplain StoreFiles store files}, or 404 if its
+ * engine has none. A leader with the same format sends its own files instead of a bbolt file. etcd has no such path.
  */
 final class StoreFormatHandler {
 
-    /** Where it is. */
     public static final String PATH = "/quoin/store";
 
     private final Supplier<StateStore> store;
@@ -25,7 +24,7 @@ final class StoreFormatHandler {
         this.cluster = cluster;
     }
 
-    /** Answers. An event loop. */
+    /** Called on an event loop. */
     void handle(HttpRequest request, HttpResponder responder) {
         if (Responses.refusedMethod(request, responder) || cluster.refuses(request, responder)) {
             return;

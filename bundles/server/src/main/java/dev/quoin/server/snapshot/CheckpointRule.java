@@ -8,20 +8,23 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * When the log has grown so much since the last checkpoint that another one is worth its price: reading and writing the whole
- * store. One thread at a time.
+ * Decides when the log has grown enough to justify another checkpoint, which reads and writes the whole store. One
+ * thread at a time.
  */
 final class CheckpointRule {
 
     private static final long LOG_BYTES_MIN = 256L << 20;
     private static final long SEGMENT_BYTES = 64_000_000;
 
-    /** Of the store's size, where it keeps nothing: every start reads a checkpoint, and applies the log after it. */
+    /**
+     * A store that is not durable gets a checkpoint when the log has grown by its size divided by this, because every
+     * start replays that log.
+     */
     private static final int SHARE_OF_VOLATILE = 4;
 
     /**
-     * How many snapshots in a row go without their checkpoint while the store is being copied, which reads and writes all of it
-     * too: both together would hold up those who write.
+     * How many snapshots in a row may skip their checkpoint during a switch or defragmentation. That also reads and
+     * writes the whole store, and both together would delay clients' writes.
      */
     private static final int PUT_OFF_MAX = 8;
 
@@ -31,8 +34,8 @@ final class CheckpointRule {
     private int putOff;
 
     /**
-     * @param logBytes what this member has written to its log
-     * @param logBytesBefore what the log held already when it started
+     * @param logBytes the bytes that this member has written to its log
+     * @param logBytesBefore the bytes that the log held at the member's start
      */
     CheckpointRule(Supplier<StateStore> store, LongSupplier logBytes, long logBytesBefore) {
         this.store = store;
@@ -40,7 +43,10 @@ final class CheckpointRule {
         this.logBytesAtLast = -logBytesBefore;
     }
 
-    /** At most what the log has grown by since the last checkpoint: a restart must not put the next one off for ever. */
+    /**
+     * An upper bound of the log's growth since the last checkpoint, so that restarts cannot postpone the next one for
+     * ever.
+     */
     static long bytesOfOlderSegments(Disk disk, DataDirectory directory) throws IOException {
         long segments = disk.list(directory.wal()).stream()
                 .filter(name -> name.endsWith(".wal"))
@@ -48,12 +54,12 @@ final class CheckpointRule {
         return Math.max(0, segments - 1) * SEGMENT_BYTES;
     }
 
-    /** There is a checkpoint of when this member had written so much to its log. */
+    /** Records a checkpoint that was taken when this member had written {@code logBytesThen} to its log. */
     void saved(long logBytesThen) {
         logBytesAtLast = logBytesThen;
     }
 
-    /** Asked once at each snapshot. */
+    /** Whether this snapshot needs a checkpoint. Called once for each snapshot. */
     boolean due() {
         boolean due = store.get().durable()
                 ? grownBy() > Math.max(LOG_BYTES_MIN, store.get().sizeInUse())
@@ -66,7 +72,7 @@ final class CheckpointRule {
         return due;
     }
 
-    /** Whether the last checkpoint is young enough for a store that keeps nothing. */
+    /** Whether the last checkpoint is recent enough for a store that is not durable. */
     boolean coversVolatile() {
         return grownBy() <= store.get().sizeInUse() / SHARE_OF_VOLATILE;
     }

@@ -17,13 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Complete database images at the index of a {@code .snap}, from which the member rebuilds a lost backend by itself.
+ * Complete bbolt files at the index of a {@code .snap}, from which the member rebuilds a lost backend.
  *
- * <p>A file gets a checkpoint's name only when it is whole, and its {@code .snap} and the log's mark are durable: the log is kept
- * from the newest one on, and older ones go. Before the first snapshot there may be one of index 0: a database that came from
- * etcd or from a migration of v2 keys, and may hold what no entry does.
+ * <p>A file gets its final name only when it is complete, and its {@code .snap} and the WAL's snapshot record are
+ * durable. The WAL is kept from the newest checkpoint on, and older checkpoints are deleted. Before the first snapshot
+ * there may be one of index 0: a database from etcd or from a migration of v2 keys, which may hold data that no entry
+ * does.
  *
- * <p>A checkpoint ends with its SHA-256, since bbolt has no checksum over data. Most of earlier releases have none.
+ * <p>A checkpoint ends with its SHA-256, since bbolt has no checksum over data. Most checkpoints of earlier releases
+ * have none.
  */
 public final class Checkpoints {
 
@@ -41,7 +43,7 @@ public final class Checkpoints {
     private final DatabaseImages images;
     private volatile Written written = Written.NOTHING;
 
-    /** How much of the checkpoint that is being written is on its way to the disk; zeros while none is. */
+    /** The progress of the checkpoint that is being written; zeros while none is. */
     record Written(long bytes, long bytesTotal) {
         private static final Written NOTHING = new Written(0, 0);
     }
@@ -103,7 +105,7 @@ public final class Checkpoints {
             channel.finish();
             target.sync();
         } catch (IOException e) {
-            // Mostly the disk is full, and the log needs the room.
+            // The usual cause is a full disk, and the WAL needs the space.
             disk.discard(temporary);
             throw e;
         } finally {
@@ -147,7 +149,7 @@ public final class Checkpoints {
         };
     }
 
-    /** Deletes what a crash cut short, each as large as the store at most. Before any is written. */
+    /** Deletes the temporary files that a crash has left. Called before any checkpoint is written. */
     public void deleteUnfinished() throws IOException {
         for (String name : disk.list(directory.snap())) {
             if (name.endsWith(SUFFIX + UNFINISHED)) {
@@ -160,7 +162,7 @@ public final class Checkpoints {
         return written;
     }
 
-    /** Deletes the checkpoints before one that the log has a mark for. */
+    /** Deletes the checkpoints before an index, for which the WAL must have a snapshot record. */
     public void deleteBefore(long index) throws IOException {
         for (long older : indexes()) {
             if (Long.compareUnsigned(older, index) < 0) {

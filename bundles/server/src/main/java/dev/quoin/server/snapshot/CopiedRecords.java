@@ -8,8 +8,8 @@ import dev.quoin.api.backend.StoreTxn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An image's records, each of which goes into a store as it is walked by: so that the image is read once and the store not
- * at all. One walk, over all of them; what is cut short has copied what it came by.
+ * A view of a bbolt file that copies each key-value record into a store while it is scanned. The key index is built in
+ * that same scan, so the file is read once and the store not at all. Allows a single scan, over all records.
  */
 final class CopiedRecords implements BackendSnapshot {
 
@@ -51,7 +51,7 @@ final class CopiedRecords implements BackendSnapshot {
         return image.count(bucket);
     }
 
-    /** The image is its owner's to close. */
+    /** The caller closes the image. */
     @Override
     public void close() {}
 

@@ -8,8 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the member's {@link State}. Whatever outlives one request asks for it at each use. When it is replaced, reads in
- * progress end on the old state, and watchers continue on the new one without missing an event.
+ * Holds the member's {@link State}. An object that outlives a request must get the state anew for each use. When a
+ * snapshot replaces it, reads in progress end on the old state, and watchers continue on the new one without missing an
+ * event.
  */
 public final class CurrentState {
 
@@ -25,7 +26,7 @@ public final class CurrentState {
         return state;
     }
 
-    /** Sets how this store and each later one has a checkpoint written. */
+    /** Sets the checkpoint writer of this store and of each later one. */
     public synchronized void checkpointBy(StateStore.Checkpoint writer) {
         checkpoint = writer;
         state.store().checkpointBy(writer);

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.util.function.LongConsumer;
 
-/** A bbolt file that is made of a pinned state, as etcd sends it. */
+/** A pinned store as a bbolt file, the form in which etcd sends snapshots. */
 record DatabasePayload(DatabaseImage image, BackendSnapshot pinned) implements SnapshotCargo {
 
     @Override

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a bbolt file and syncs it while it comes in, as {@link ArchiveSink} does. It appends the SHA-256, since the file becomes
- * a checkpoint.
+ * Writes an incoming bbolt file, with a sync every few megabytes so that the last one is short. It appends the SHA-256,
+ * since the file becomes a checkpoint.
  */
 final class DatabaseSink implements SnapshotSink {
 
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseSink.class);
 
-    /** Written between two syncs. */
+    /** Bytes between two syncs. */
     private static final long SYNCED_BYTES = 8L << 20;
 
     private final Disk disk;
@@ -70,7 +70,7 @@ final class DatabaseSink implements SnapshotSink {
     private DiskFile open() throws IOException {
         DiskFile open = file;
         if (open == null) {
-            // Of the same name as one that a crash has left.
+            // A crash may have left a file of this name.
             disk.delete(path);
             open = disk.create(path);
             file = open;

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills an empty store from a database image.
+ * Fills an empty store from a bbolt file.
  *
- * <p>While it goes on the store carries a note, so that one that was cut short is told from a whole one: the consistent
- * index alone would not, as an empty store has none either.
+ * <p>During the import the store holds a marker record, by which the next start recognises an interrupted import. The
+ * consistent index cannot show that, because a complete empty store has none either.
  */
 public final class ImageImport {
 
@@ -28,12 +28,12 @@ public final class ImageImport {
 
     private ImageImport() {}
 
-    /** Whether an import into this store was cut short. */
+    /** Whether an import into this store was interrupted. */
     public static boolean unfinished(StateStore store) throws BackendException {
         return store.get(Bucket.LOCAL, NOTE) != null;
     }
 
-    /** Reads the image's records while they are copied, each as it is; from the first to the last. */
+    /** Scans all key-value records of the image once, in order, which copies them. */
     @FunctionalInterface
     interface Reader<T> {
         T read(BackendSnapshot records) throws IOException;

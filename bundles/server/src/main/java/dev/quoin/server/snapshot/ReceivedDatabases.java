@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Databases that came with snapshots, until the store holds what is in them: {@code <index>.snap.db}, as etcd names it, for a
- * bbolt file, {@code <index>.snap.store} for the files of a store. What has not come whole is called {@code tmp<number>}.
+ * The databases of received snapshots, until they are installed. A bbolt file is {@code <index>.snap.db}, as in etcd,
+ * and the files of a store are in {@code <index>.snap.store}. An incomplete transfer is {@code tmp<number>}.
  */
 public final class ReceivedDatabases {
 
@@ -43,22 +43,24 @@ public final class ReceivedDatabases {
     }
 
     /**
-     * Where one goes that comes in. Any thread.
+     * The sink for an incoming database. Any thread.
      *
-     * @param mediaType what its sender calls it; what is no store is taken for a bbolt file, as etcd does
+     * @param mediaType the request's content type; any but that of a {@link StoreStream} means a bbolt file, as in
+     *     etcd
      */
     public SnapshotSink sink(String mediaType) {
         long number = unfinished.incrementAndGet();
-        return mediaType.equals(StoreArchive.MEDIA_TYPE)
-                ? new ArchiveSink(disk, directory.snap().resolve(UNFINISHED + number + STORE))
+        return mediaType.equals(StoreStream.MEDIA_TYPE)
+                ? new StoreSink(disk, directory.snap().resolve(UNFINISHED + number + STORE))
                 : new DatabaseSink(disk, directory.snap().resolve(UNFINISHED + number));
     }
 
     /**
-     * Gives a database its name, after it has read the whole of a bbolt file, which checks it. Deletes it where it is refused.
+     * Gives a complete database its final name. A bbolt file is checked first, by reading all of it. A refused database
+     * is deleted.
      *
-     * @param index the index that it must have reached
-     * @throws DamagedImageException where it is damaged, with the reason
+     * @param index the snapshot's index, which the database must have reached
+     * @throws DamagedImageException if it is damaged, with the reason
      */
     public void accept(Path database, long index) throws IOException {
         try {
@@ -90,20 +92,20 @@ public final class ReceivedDatabases {
         return disk.exists(path(index)) || disk.exists(store(index));
     }
 
-    /** The file or directory of one that {@link #has} found. */
+    /** The file or directory of a database for which {@link #has} is true. */
     public Path location(long index) {
         return disk.exists(store(index)) ? store(index) : path(index);
     }
 
-    /** The files of a store; null where none came with that index. */
+    /** The received files of a store; null if none came with this index. */
     @Nullable
     public CopiedFiles files(long index) throws IOException {
-        return disk.exists(store(index)) ? ArchiveSink.files(disk, store(index)) : null;
+        return disk.exists(store(index)) ? StoreSink.files(disk, store(index)) : null;
     }
 
     /** The key index that came with the files of a store. */
     DiskFile keyIndex(long index) throws IOException {
-        return disk.openReadOnly(store(index).resolve(ArchiveSink.INDEX));
+        return disk.openReadOnly(store(index).resolve(StoreSink.INDEX));
     }
 
     BackendSnapshot open(long index) throws IOException {
@@ -111,8 +113,8 @@ public final class ReceivedDatabases {
     }
 
     /**
-     * The store holds it now, durably, and the log has its mark: a bbolt file is a checkpoint from now on. The files of a store
-     * are not, and one has to be made.
+     * Called once the snapshot is durably installed. A bbolt file becomes the checkpoint. The files of a store are
+     * deleted, and the caller must write a checkpoint.
      */
     public void taken(long index, Checkpoints checkpoints) throws IOException {
         if (disk.exists(path(index))) {
@@ -123,7 +125,7 @@ public final class ReceivedDatabases {
         deleteUpTo(index);
     }
 
-    /** Deletes those that are of no use once the state is at an index. */
+    /** Deletes the databases of the snapshots up to an index. */
     public void deleteUpTo(long index) throws IOException {
         for (String name : disk.list(directory.snap())) {
             OptionalLong of = indexOf(name);
@@ -134,7 +136,7 @@ public final class ReceivedDatabases {
         }
     }
 
-    /** Deletes what a crash cut short. Before any comes in. */
+    /** Deletes the incomplete transfers that a crash has left. Called before any snapshot is received. */
     public void deleteUnfinished() throws IOException {
         for (String name : disk.list(directory.snap())) {
             if (name.startsWith(UNFINISHED)) {

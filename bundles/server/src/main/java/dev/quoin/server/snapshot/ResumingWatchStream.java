@@ -16,10 +16,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A watch stream that outlives the state it watches: it remembers up to where each watcher has seen everything, and in the
- * next state the watcher goes on from there.
+ * A watch stream that survives the installation of a snapshot. It records each watcher's next revision, and recreates
+ * the watcher from that revision in the new store.
  *
- * <p>Lock order: this, then the state's. The listener is called with the state's lock held and so takes no lock here.
+ * <p>Lock order: this object, then the store. The listener is called with the store's lock held, and so takes no lock
+ * here.
  */
 final class ResumingWatchStream implements WatchStream {
 
@@ -51,7 +52,10 @@ final class ResumingWatchStream implements WatchStream {
         this.stream = store.watch(new Noting());
     }
 
-    /** Moves the watchers to the current store if it has been replaced. One step, so that no request finds them in neither. */
+    /**
+     * Moves the watchers to the current store if it has been replaced. Atomic, so that a request finds them in one of
+     * the two.
+     */
     synchronized void follow() {
         MvccStore into = current.get();
         if (!ended && !into.equals(store)) {
@@ -62,7 +66,7 @@ final class ResumingWatchStream implements WatchStream {
 
     private void leave() {
         leaving = true;
-        // Those that have seen everything say so: the state will not move any more.
+        // The old store no longer changes. Its progress notifications record how far the synced watchers have come.
         watchers.keySet().forEach(stream::requestProgress);
         stream.close();
         watchers.keySet().retainAll(next.keySet());
@@ -98,7 +102,7 @@ final class ResumingWatchStream implements WatchStream {
         }
         next.put(id, spec.startRevision() != 0 ? spec.startRevision() : store.revision() + 1);
         try {
-            // The state chooses 0 for the first that leaves it the choice; that is the only way to ask for it.
+            // Id 0 asks the store to choose, and its first choice is 0. There is no other way to request that id.
             stream.create(at(spec, id, spec.startRevision()));
         } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
             next.remove(id);
@@ -147,7 +151,7 @@ final class ResumingWatchStream implements WatchStream {
                 id, spec.key(), spec.end(), startRevision, spec.withoutPuts(), spec.withoutDeletes(), spec.previous());
     }
 
-    /** Notes what was taken, and passes it on. */
+    /** Passes events on, and advances a watcher's next revision once the listener has accepted them. */
     private final class Noting implements WatchListener {
         @Override
         public boolean offer(long watchId, WatchEvents events) {

@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the state by a snapshot that the leader sent. Its database is beside the store already, its {@code .snap} file
- * and the log's mark are durable, so a crash at any point is made good by the next start: it finds the store behind the
- * snapshot and imports the database itself.
+ * Replaces the state by a snapshot that the leader sent. Its database, its {@code .snap} file and the WAL's snapshot
+ * record are durable already. After a crash at any point, the next start finds the store behind the snapshot, and
+ * imports the database itself.
  */
 public final class SnapshotInstall implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstall.class);
 
-    /** How long reads that began on the state before may go on. */
+    /** How long reads of the replaced state may continue. */
     private static final long READERS_MILLIS = 10_000;
 
     private final DataDirectory directory;
@@ -45,7 +45,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private volatile boolean underWay;
     private final List<Replaced> former = new ArrayList<>();
 
-    /** What has to be closed of a state that was replaced. Its v2 tree is garbage as soon as nobody reads it. */
+    /** The parts of a replaced state that must be closed. Its v2 tree is left to the garbage collector. */
     private record Replaced(StateStore store, MvccStore keyValues) {}
 
     public SnapshotInstall(
@@ -68,7 +68,7 @@ public final class SnapshotInstall implements AutoCloseable {
         this.timer = dependencies.executors().timer("quoin-former-state");
     }
 
-    /** Replaces tree, store and key-values; what was there answers reads until then. The apply thread. */
+    /** Replaces the v2 tree, the store and the key index. The old state answers reads until then. The apply thread. */
     public void install(Snapshot snapshot) throws IOException {
         underWay = true;
         replace(snapshot);
@@ -130,7 +130,7 @@ public final class SnapshotInstall implements AutoCloseable {
         return underWay;
     }
 
-    /** Closes what was replaced. */
+    /** Closes the replaced states. */
     @Override
     public void close() {
         timer.close();

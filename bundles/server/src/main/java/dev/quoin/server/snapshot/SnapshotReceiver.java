@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots that other members send. A bbolt file is read as a whole once before Raft hears of it: what is damaged is
- * refused while the sender can still be told, and not found out when there is no way back.
+ * Receives the snapshots of other members. A bbolt file is read completely before Raft gets the SNAP message. So a
+ * damaged file is refused while the sender can still retry, and before Raft has discarded the log for it.
  */
 public final class SnapshotReceiver implements AutoCloseable {
 
@@ -37,17 +37,20 @@ public final class SnapshotReceiver implements AutoCloseable {
         this.pool = executors.pool("quoin-receive-snapshot", 1, WAITING_MAX);
     }
 
-    /** Where a state goes that comes in. Any thread. */
+    /** The sink for an incoming database of this media type. Any thread. */
     public SnapshotSink sink(String mediaType) {
         return databases.sink(mediaType);
     }
 
-    /** Keeps the v2 tree of a snapshot that comes in. A thread that may wait for the disk. */
+    /** Writes the v2 tree of an incoming snapshot to a file. A thread that may wait for the disk. */
     public StoredBytes keep(InputStream tree) throws IOException {
         return trees.spool(tree::transferTo);
     }
 
-    /** Any thread; {@code done} runs on one of this class's own, or at once where too many wait. */
+    /**
+     * Checks a received snapshot and passes it to Raft. Any thread. {@code done} runs on this class's pool, or on the
+     * caller's thread if the snapshot is refused at once.
+     */
     public void receive(Message message, StoredBytes tree, Path state, Consumer<@Nullable Throwable> done) {
         Snapshot snapshot = message.snapshot();
         if (snapshot == null || snapshot.index() == 0) {

@@ -25,20 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends snapshots. Raft names the follower; what the follower gets is the state at the applied index, all parts of it from
- * that one index, so it is pinned on the apply thread between two groups of entries. Everything that takes longer than the
- * pin happens off it.
+ * Sends the state at the applied index to a follower for which Raft asks for a snapshot. All parts of the state must be
+ * of that one index, so it is pinned on the apply thread between two groups of entries. The rest runs on a pool.
  *
- * <p>What is sent is a bbolt file; where the follower's store has the format of this one it is the store's files, which costs
- * neither of them more than the bytes.
+ * <p>The state is sent as a bbolt file. If the follower's store has the same format as this one, the store's files and
+ * key index are sent instead ({@link StoreStream}), which saves both the export and the import.
  *
- * <p>While snapshots are under way, and for a while after, the log must keep the entries that come after them.
+ * <p>During a transfer, and for a while after it, the log must keep the entries that follow the snapshot.
  */
 public final class SnapshotSender implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
-    /** Each holds a state pinned and reads through all of it. */
+    /** The most concurrent transfers. Each pins a state, and reads all of it. */
     private static final int UNDER_WAY_MAX = 2;
 
     /** How long a receiver may take to begin with the entries after its snapshot, as in etcd. */
@@ -60,7 +59,7 @@ public final class SnapshotSender implements AutoCloseable {
     @FunctionalInterface
     public interface Pinning {
 
-        /** The state, or null where it cannot be had now. */
+        /** The pinned state, or null while the store is ahead of the applied index. */
         @Nullable
         PinnedState pin() throws IOException;
     }
@@ -81,18 +80,18 @@ public final class SnapshotSender implements AutoCloseable {
         this.timer = executors.timer("quoin-keep-log");
     }
 
-    /** Tells where the state comes from. Once, before the executors start. */
+    /** Sets the source of the state. Called once, before the executors start. */
     public void connect(RaftLoop raftLoop, Pinning state) {
         loop = raftLoop;
         pinning = state;
     }
 
-    /** Whether the log must keep its entries for somebody who gets a snapshot. Any thread. */
+    /** Whether the log must keep its entries for a follower that is sent a snapshot. Any thread. */
     public synchronized boolean keepsLog() {
         return keepingLog > 0;
     }
 
-    /** Sends a snapshot in place of the one that Raft holds. Raft's thread. */
+    /** Sends the current state in place of the snapshot in Raft's SNAP message. Raft's thread. */
     public void send(Message message) {
         if (!begin(message.to())) {
             loop().snapshotSent(message.to(), false);
@@ -106,7 +105,7 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
-    /** A snapshot has arrived, or has not. Any thread. */
+    /** Records the end of a transfer, successful or not. Any thread. */
     public void ended(long receiver) {
         synchronized (this) {
             if (!receivers.remove(receiver)) {
@@ -150,7 +149,7 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
-    /** The tree goes to a file first: a slow follower must not keep on the heap what the tree has dropped since. */
+    /** Writes the v2 tree to a file first, so that a slow follower does not keep the tree's old nodes on the heap. */
     private void prepare(Message message, PinnedState state, Optional<String> format) {
         StoredBytes tree = null;
         try {
@@ -172,7 +171,7 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
-    /** A cargo whose end is also that of the tree's file. */
+    /** A {@link SnapshotCargo} that also deletes the tree's file when it is closed. */
     private record WithTree(SnapshotCargo cargo, StoredBytes tree) implements SnapshotCargo {
         @Override
         public String mediaType() {

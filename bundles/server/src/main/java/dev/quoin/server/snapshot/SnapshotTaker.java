@@ -24,11 +24,7 @@ import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.loop.RaftLoop;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,27 +33,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts the log: every so many applied entries, or bytes of the log, it saves the state so far and lets the entries behind it
- * go.
+ * Takes a snapshot after so many applied entries or bytes of log, and compacts the log behind it.
  *
- * <p>The order that a crash may interrupt anywhere: the store and the {@code .snap} file become durable; only then the log's
- * mark is written; only then the checkpoint, where one is due; only then segments are released, and never those after the
- * newest checkpoint while the disk has room for them.
+ * <p>This order is safe against a crash at any point: sync the store and the {@code .snap} file; write the WAL's
+ * snapshot record; write the checkpoint, if one is due; release WAL segments. Segments after the newest checkpoint are
+ * kept while the disk has room for them.
  */
 public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
     private static final byte[] NO_TREE = {};
     private static final int WAITING_MAX = 100;
-    private static final long CHECKPOINT_LOOK_MILLIS = 200;
-    private static final long CHECKPOINT_AGAIN_NANOS = 20_000_000;
     private static final long CHECKPOINT_AFTER_MILLIS = 10_000;
 
-    /** Disk space that checkpoints, and the log that is kept for them, leave free: two segments of the log. */
-    private static final long SPARE_BYTES = 128L << 20;
-
     private final SnapshotSettings settings;
-    private final FreeSpace freeSpace;
     private final MemberDependencies dependencies;
     private final Supplier<StateStore> store;
     private final Supplier<V2Store> tree;
@@ -71,16 +60,17 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final MemberExecutors.Timer timer;
 
     private final CheckpointRule checkpointRule;
+    private final CheckpointSaver checkpointSaver;
     private final long startCommit;
     private long snapshotIndex;
 
-    /** No entry after this index is missing in the log; the apply thread's. */
+    /** The log has all entries after this index. Apply thread only. */
     private long logCompleteFrom;
 
-    /** The last applied point; the apply thread's. */
+    /** The last applied entry and its configuration. Apply thread only. */
     private SnapshotMetadata applied;
 
-    /** Whether {@link #cutLog()} waits for the next snapshot; the apply thread's. */
+    /** Whether {@link #cutLog()} has asked for a snapshot that has not begun yet. Apply thread only. */
     private boolean cutRequested;
 
     private volatile @Nullable Snapshot latest;
@@ -90,8 +80,8 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
      * @param start the snapshot that the member started from
      * @param startLogBytes the size of the entries after it
      * @param startCommit the commit index that the member started with
-     * @param keepsLog whether somebody who gets a snapshot still needs the entries after it
-     * @param failed told when a snapshot cannot be made durable; the member cannot go on
+     * @param keepsLog whether a follower that is sent a snapshot still needs the entries after it
+     * @param failed gets the error if a snapshot cannot be made durable, which stops the member
      */
     public SnapshotTaker(
             SnapshotSettings settings,
@@ -108,7 +98,6 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             Consumer<Throwable> failed)
             throws IOException {
         this.settings = settings;
-        this.freeSpace = new FreeSpace(dependencies.disk(), settings.directory());
         this.dependencies = dependencies;
         this.store = store;
         this.tree = tree;
@@ -122,25 +111,29 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.logCompleteFrom = start.index();
         this.applied = start;
         this.keepsLog = keepsLog;
-        // The log in memory begins here: who needs what is before it needs a snapshot.
+        // The log in memory begins here, so a follower that needs earlier entries is sent a snapshot.
         this.latest = start.index() == 0 ? null : new Snapshot(start, NO_TREE);
         this.failed = failed;
         this.checkpointRule = new CheckpointRule(
                 store,
                 log::bytesWritten,
                 CheckpointRule.bytesOfOlderSegments(dependencies.disk(), settings.directory()));
-
+        this.checkpointSaver = new CheckpointSaver(
+                checkpoints, checkpointRule, store, log, new FreeSpace(dependencies.disk(), settings.directory()));
         this.worker = dependencies.executors().pool("quoin-snapshot", 1, WAITING_MAX);
         this.timer = dependencies.executors().timer("quoin-checkpoint");
     }
 
-    /** The newest snapshot's metadata; null before the first. What is sent in its place has the tree. */
+    /**
+     * The newest snapshot, without data; null before the first. {@link SnapshotSender} sends the current state in its
+     * place.
+     */
     @Override
     public @Nullable Snapshot latest() {
         return latest;
     }
 
-    /** Takes a snapshot at the applied index if it is time. The apply thread, between two groups of entries. */
+    /** Takes a snapshot at the applied index if one is due. The apply thread, between two groups of entries. */
     public void applied(long index, long term, ConfState confState, RaftLoop loop) {
         applied = new SnapshotMetadata(confState, index, term);
         if (backlog.saving() || !due(index)) {
@@ -194,7 +187,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         backlog.begun();
     }
 
-    /** A snapshot from the leader may have replaced the store that was being read; then nothing is lost. */
+    /** Stops the member, unless a newer snapshot from the leader has replaced the store that was being read. */
     private void saveFailed(SnapshotMetadata snapshot, Throwable e) {
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
@@ -205,7 +198,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         }
     }
 
-    /** The state at the applied index, pinned; null where the store is ahead of it, as it is while a log is replayed. */
+    /** Pins the state at the applied index. Null if the store is ahead of that index, as while the log is replayed. */
     public @Nullable PinnedState pin() throws IOException {
         SnapshotMetadata point = applied;
         BackendSnapshot pinned = store.get().pin();
@@ -217,7 +210,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                 point, tree.get().snapshot(), pinned, keyValues.get().indexImage(pinned));
     }
 
-    /** Goes on from a snapshot that a leader sent and that is installed. The apply thread. */
+    /** Continues from an installed snapshot of the leader. The apply thread. */
     public void installed(Snapshot snapshot, RaftLoop loop) throws IOException {
         began(snapshot.index());
         backlog.saved();
@@ -238,7 +231,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         }
     }
 
-    /** For a state that came without a checkpoint. Not at once: a member that has just caught up has better things to do. */
+    /** Schedules a checkpoint of a store that arrived as its own files. The delay lets the member catch up first. */
     private void checkpointSoon(RaftLoop loop) {
         timer.after(CHECKPOINT_AFTER_MILLIS, () -> {
             CompletableFuture<Boolean> outcome = new CompletableFuture<>();
@@ -253,7 +246,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         });
     }
 
-    /** Deletes files that are no longer needed, soon. Any thread. */
+    /** Queues the deletion of old {@code .snap} files. Any thread. */
     public void purgeSoon() {
         worker.execute(this::purge);
     }
@@ -266,7 +259,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         }
     }
 
-    /** Lets a snapshot that is being taken come to its end, for a bounded time. */
+    /** Waits for a snapshot in progress, for a bounded time. */
     @Override
     public void close() {
         closed = true;
@@ -275,44 +268,21 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     /**
-     * Sees to a young checkpoint for a store that is about to keep nothing, and waits for it as long as it is wanted. Any thread
-     * but an executor's.
+     * Ensures a recent checkpoint before the store switches to an engine that is not durable. Blocks until it is saved
+     * or the watcher cancels. Must not be called on one of the member's executors.
      */
     public void checkpoint(RaftLoop loop, Watcher watcher) throws BackendException {
-        boolean saved = false;
-        while (!saved && wanted(watcher)) {
+        new CheckpointWait(checkpoints, watcher, () -> closed).run(() -> {
             CompletableFuture<Boolean> outcome = new CompletableFuture<>();
             loop.betweenApplies(() -> beginCheckpoint(loop, true, outcome));
-            saved = await(outcome, watcher);
-            if (!saved) {
-                LockSupport.parkNanos(CHECKPOINT_AGAIN_NANOS);
-            }
-        }
+            return outcome;
+        });
     }
 
-    private boolean wanted(Watcher watcher) {
-        Checkpoints.Written written = checkpoints.written();
-        return watcher.hear(written.bytes(), written.bytesTotal());
-    }
-
-    /** What is asked of an executor that is closed is never answered. */
-    private boolean await(CompletableFuture<Boolean> outcome, Watcher watcher) throws BackendException {
-        while (!closed) {
-            if (!wanted(watcher)) {
-                return false;
-            }
-            try {
-                return outcome.get(CHECKPOINT_LOOK_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                LOG.debug("waiting for a checkpoint");
-            } catch (InterruptedException | ExecutionException e) {
-                throw new BackendException("cannot write a checkpoint: " + e.getMessage(), e);
-            }
-        }
-        throw new BackendException("cannot write a checkpoint: the member is stopping");
-    }
-
-    /** The apply thread. Ends with false where it is to be tried again: while a log is replayed, or a snapshot is taken. */
+    /**
+     * Begins a checkpoint unless a recent one exists. The apply thread. The outcome is false if the caller must try
+     * again: the log is being replayed, or a snapshot is being saved.
+     */
     private void beginCheckpoint(RaftLoop loop, boolean required, CompletableFuture<Boolean> outcome) {
         SnapshotMetadata point = applied;
         PinnedState state = null;
@@ -339,7 +309,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         worker.execute(() -> {
             try (pinned) {
                 if (named) {
-                    trySaveCheckpoint(point.index(), pinned, required);
+                    checkpointSaver.trySave(point.index(), pinned, required);
                 } else {
                     save(point, json, pinned, required, loop);
                 }
@@ -352,43 +322,16 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         });
     }
 
-    /** Whether a store that keeps nothing would soon be there again: from a checkpoint and the log after it. */
+    /** Whether a store that is not durable could be rebuilt quickly, from a checkpoint and the log after it. */
     private boolean hasYoungCheckpoint() throws IOException {
         long newest = checkpoints.newest();
         return newest > 0 && newest >= logCompleteFrom && checkpointRule.coversVolatile();
     }
 
     /**
-     * Saves a checkpoint. For a durable store it is a spare copy, which etcd does not have, so it must not stop the member.
-     *
-     * @param required whether a failure is thrown, as for a store that keeps nothing
-     * @return false if the disk has no room for it
+     * @param json the v2 tree; cleared once written, so that a long checkpoint does not keep its old nodes on the
+     *     heap
      */
-    private boolean trySaveCheckpoint(long index, BackendSnapshot pinned, boolean required) throws IOException {
-        long logBytes = log.bytesWritten();
-        if (!required && !hasRoom(store.get().sizeInUse())) {
-            LOG.warn("no disk space for a checkpoint; until there is, a lost backend needs a peer or a backup");
-            return false;
-        }
-        try {
-            checkpoints.write(index, pinned);
-            checkpoints.deleteBefore(index);
-        } catch (IOException e) {
-            if (required) {
-                throw e;
-            }
-            LOG.atWarn().setCause(e).log("failed to save a checkpoint; keeping the previous one and the log after it");
-        }
-        checkpointRule.saved(logBytes);
-        return true;
-    }
-
-    /** Whether the disks can spare this many bytes for rebuilding the store. A store that keeps nothing has no choice. */
-    private boolean hasRoom(long bytes) {
-        return !store.get().durable() || freeSpace.getAsLong() - bytes >= SPARE_BYTES;
-    }
-
-    /** @param json emptied once it is written: it holds what the tree has dropped since, and a checkpoint takes long */
     private void save(
             SnapshotMetadata snapshot,
             AtomicReference<ByteSource> json,
@@ -417,11 +360,13 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         // A switch may end in an engine that is not durable, and relies on the checkpoint that it began with.
         // Read before hasRoom(), which sees that engine once the switch has ended.
         boolean moving = store.get().moving();
-        boolean roomy = pinned == null ? hasRoom(0) : trySaveCheckpoint(snapshot.index(), pinned, required);
+        boolean roomy = pinned == null
+                ? checkpointSaver.hasRoom(0)
+                : checkpointSaver.trySave(snapshot.index(), pinned, required);
         if (roomy || moving) {
             log.release(Math.min(snapshot.index(), checkpoints.newest()), settings.maxWals());
         } else if (log.release(snapshot.index(), settings.maxWals()) > 0) {
-            // Without the log after them they rebuild nothing.
+            // Older checkpoints are useless without the log after them.
             checkpoints.deleteBefore(snapshot.index());
         }
         purge();

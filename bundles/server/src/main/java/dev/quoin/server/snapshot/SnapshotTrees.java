@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the v2 trees of snapshots that are sent or received off the heap. Raft gets a received snapshot without its data, which
- * waits here until the snapshot is installed. Any thread that may wait for the disk.
+ * Keeps the v2 trees of sent and received snapshots in files, off the heap. Raft gets a received snapshot without its
+ * tree, which stays here until the snapshot is installed. Any thread that may wait for the disk.
  */
 public final class SnapshotTrees {
 
@@ -32,7 +32,10 @@ public final class SnapshotTrees {
         return TreeFile.write(disk, directory.snap().resolve(name), json);
     }
 
-    /** Keeps the tree of a snapshot for Raft. One that came earlier for the same index stays: it may be in use. */
+    /**
+     * Keeps the tree of a received snapshot. An earlier tree for the same index takes precedence, because it may be in
+     * use.
+     */
     void received(long index, StoredBytes json) {
         if (received.putIfAbsent(index, json) != null) {
             json.discard();
@@ -48,7 +51,7 @@ public final class SnapshotTrees {
         return json;
     }
 
-    /** Discards those that are of no use once the state is at an index. */
+    /** Discards the trees of the snapshots up to an index. */
     void discardUpTo(long index) {
         NavigableMap<Long, StoredBytes> old = received.headMap(index, true);
         for (var entry = old.pollFirstEntry(); entry != null; entry = old.pollFirstEntry()) {

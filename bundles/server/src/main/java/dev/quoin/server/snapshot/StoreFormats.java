@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks another member which format its store's files have. etcd's members do not know the page. */
+/** Asks another member for the format of its store's files, by {@code GET /quoin/store}. etcd answers with 404. */
 public final class StoreFormats {
 
     private static final Question FORMAT = Question.of("/quoin/store");
@@ -24,7 +24,7 @@ public final class StoreFormats {
         this.inquiry = inquiry;
     }
 
-    /** The format, or nothing: where it has none, does not know the question, or does not answer. Never fails. */
+    /** The member's format; empty if it has none, is an etcd member, or does not answer. Never fails. */
     CompletableFuture<Optional<String>> of(long memberId) {
         ClusterMember member = membership.member(memberId);
         return member == null ? CompletableFuture.completedFuture(Optional.empty()) : inquiry.ask(member, FORMAT, LINE);

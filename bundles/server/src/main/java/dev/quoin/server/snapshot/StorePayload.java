@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.util.function.LongConsumer;
 
-/** The files of a pinned state as they are, and its key index: for a member whose store has the same format. */
+/** The files and key index of a pinned store, for a member whose store has the same format. */
 record StorePayload(StoreFiles files, BackendSnapshot pinned, IndexImage index) implements SnapshotCargo {
 
     @Override
     public String mediaType() {
-        return StoreArchive.MEDIA_TYPE;
+        return StoreStream.MEDIA_TYPE;
     }
 
     @Override
@@ -23,7 +23,7 @@ record StorePayload(StoreFiles files, BackendSnapshot pinned, IndexImage index) 
 
     @Override
     public void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException {
-        StoreArchive.write(files, index, target, progress);
+        StoreStream.write(files, index, target, progress);
     }
 
     @Override

@@ -13,13 +13,16 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The JSON of a v2 tree on its way to or from another member, in a temporary file. It is not synced: no start needs it. */
+/**
+ * A temporary file with the JSON of a v2 tree that is being sent or received. It is not synced, since no start reads
+ * it.
+ */
 record TreeFile(Disk disk, Path path, long size) implements StoredBytes {
 
     private static final Logger LOG = LoggerFactory.getLogger(TreeFile.class);
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** Makes the file, or leaves nothing behind. */
+    /** Writes the file, and deletes it after a failure. */
     static TreeFile write(Disk disk, Path path, ByteSource json) throws IOException {
         disk.delete(path);
         try (DiskFile file = disk.create(path)) {

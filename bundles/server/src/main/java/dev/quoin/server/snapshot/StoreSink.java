@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a {@link StoreArchive} apart while it comes in. Each file is synced when it is whole: the system writes little by itself
- * before it is told to, so that all that came would be waited for at the end.
+ * Unpacks an incoming {@link StoreStream} into a directory. Each file is synced as soon as it is complete, so that the
+ * end of the transfer does not wait for all of them.
  */
-final class ArchiveSink implements SnapshotSink {
+final class StoreSink implements SnapshotSink {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ArchiveSink.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoreSink.class);
 
-    /** Where the store's files are; beside it is the index. */
+    /** The subdirectory for the store's files. The key index is beside it. */
     static final String FILES = "files";
 
-    static final String INDEX = StoreArchive.INDEX;
+    static final String INDEX = StoreStream.INDEX;
 
     private static final String FORMAT = "format";
 
@@ -36,8 +36,8 @@ final class ArchiveSink implements SnapshotSink {
     private final Disk disk;
     private final Path directory;
 
-    /** What is read as a whole: the magic, the head of a file, a sum. */
-    private ByteBuffer awaited = ByteBuffer.allocate(StoreArchive.MAGIC.length);
+    /** Collects the current field of fixed size: the magic, a length, a name or a checksum. */
+    private ByteBuffer awaited = ByteBuffer.allocate(StoreStream.MAGIC.length);
 
     private Part part = Part.MAGIC;
     private int files;
@@ -45,7 +45,7 @@ final class ArchiveSink implements SnapshotSink {
     private String name = "";
     private long at;
 
-    /** Bytes of the part that have not come yet. */
+    /** The bytes of the current piece of content that have not arrived yet. */
     private int left;
 
     private final CRC32C sum = new CRC32C();
@@ -62,20 +62,18 @@ final class ArchiveSink implements SnapshotSink {
         END
     }
 
-    /**
-     * @param directory is made for the files
-     */
-    ArchiveSink(Disk disk, Path directory) {
+    /** @param directory is created for the files */
+    StoreSink(Disk disk, Path directory) {
         this.disk = disk;
         this.directory = directory;
     }
 
-    /** What has come into a directory. */
+    /** The store's files in a directory that this class has filled. */
     static CopiedFiles files(Disk disk, Path directory) throws IOException {
         try (DiskFile file = disk.openReadOnly(directory.resolve(FORMAT))) {
-            ByteBuffer format = ByteBuffer.allocate((int) Math.min(file.size(), StoreArchive.NAME_BYTES_MAX));
+            ByteBuffer format = ByteBuffer.allocate((int) Math.min(file.size(), StoreStream.NAME_BYTES_MAX));
             while (format.hasRemaining() && file.read(format, format.position()) > 0) {
-                // A read may give less than was asked for.
+                // A read may return fewer bytes than requested.
             }
             String text = StandardCharsets.US_ASCII.decode(format.flip()).toString();
             return new CopiedFiles(directory.resolve(FILES), text);
@@ -88,7 +86,7 @@ final class ArchiveSink implements SnapshotSink {
             if (part == Part.CONTENT) {
                 content(bytes);
             } else if (part == Part.END) {
-                throw new DamagedImageException("bytes follow the end of the archive");
+                throw new DamagedImageException("bytes follow the end of the store stream");
             } else {
                 fill(bytes);
             }
@@ -98,7 +96,7 @@ final class ArchiveSink implements SnapshotSink {
     @Override
     public Path finish() throws IOException {
         if (part != Part.END) {
-            throw new DamagedImageException("the archive is truncated after " + files + " files");
+            throw new DamagedImageException("the store stream is truncated after " + files + " files");
         }
         disk.syncDirectory(directory.resolve(FILES));
         disk.syncDirectory(directory);
@@ -127,10 +125,10 @@ final class ArchiveSink implements SnapshotSink {
     private void complete(ByteBuffer whole) throws IOException {
         switch (part) {
             case MAGIC -> {
-                if (!whole.equals(ByteBuffer.wrap(StoreArchive.MAGIC))) {
-                    throw new DamagedImageException("not a store archive");
+                if (!whole.equals(ByteBuffer.wrap(StoreStream.MAGIC))) {
+                    throw new DamagedImageException("not a store stream");
                 }
-                // Of the same name as one that a crash has left.
+                // A crash may have left a directory of this name.
                 disk.delete(directory);
                 disk.createDirectories(directory.resolve(FILES));
                 await(Part.FORMAT_LENGTH, Short.BYTES);
@@ -156,7 +154,7 @@ final class ArchiveSink implements SnapshotSink {
             case LENGTH -> {
                 left = whole.getInt();
                 if (left < 0) {
-                    throw new DamagedImageException("invalid length in the archive");
+                    throw new DamagedImageException("invalid length in the store stream");
                 }
                 if (left == 0) {
                     end();
@@ -176,7 +174,7 @@ final class ArchiveSink implements SnapshotSink {
 
     private static int nameLength(ByteBuffer whole) throws DamagedImageException {
         int length = Short.toUnsignedInt(whole.getShort());
-        if (length > StoreArchive.NAME_BYTES_MAX) {
+        if (length > StoreStream.NAME_BYTES_MAX) {
             throw new DamagedImageException("a name of " + length + " bytes");
         }
         return length;
@@ -198,11 +196,11 @@ final class ArchiveSink implements SnapshotSink {
         int length = head.limit() - 1;
         name = StandardCharsets.US_ASCII.decode(head.slice(0, length)).toString();
         byte kind = head.get(length);
-        boolean known = kind == StoreArchive.OF_STORE || (kind == StoreArchive.OF_INDEX && name.equals(INDEX));
+        boolean known = kind == StoreStream.OF_STORE || (kind == StoreStream.OF_INDEX && name.equals(INDEX));
         if (!NAME.matcher(name).matches() || !known) {
-            throw new DamagedImageException("invalid file name or type in the archive");
+            throw new DamagedImageException("invalid file name or type in the store stream");
         }
-        Path folder = kind == StoreArchive.OF_STORE ? directory.resolve(FILES) : directory;
+        Path folder = kind == StoreStream.OF_STORE ? directory.resolve(FILES) : directory;
         file = disk.create(folder.resolve(name));
         files++;
         at = 0;

@@ -23,9 +23,9 @@ import java.util.zip.CRC32C;
  * u16 0
  * </pre>
  */
-public final class StoreArchive {
+public final class StoreStream {
 
-    /** How it is called where its media type is asked for. */
+    /** The {@code Content-Type} of a snapshot request with this stream. */
     public static final String MEDIA_TYPE = "application/x-quoin-store";
 
     static final byte[] MAGIC = "quoin-store-1\n".getBytes(StandardCharsets.US_ASCII);
@@ -40,32 +40,32 @@ public final class StoreArchive {
     private final CRC32C sum = new CRC32C();
     private long written;
 
-    private StoreArchive(WritableByteChannel target, LongConsumer progress) {
+    private StoreStream(WritableByteChannel target, LongConsumer progress) {
         this.target = target;
         this.progress = progress;
     }
 
     /**
-     * Writes files and index, in this order.
+     * Writes the files, and then the index.
      *
-     * @param progress told the number of bytes written so far
+     * @param progress gets the number of bytes written so far
      */
     public static void write(StoreFiles files, IndexImage index, WritableByteChannel target, LongConsumer progress)
             throws IOException {
-        StoreArchive archive = new StoreArchive(target, progress);
-        archive.write(ByteBuffer.wrap(MAGIC));
+        StoreStream stream = new StoreStream(target, progress);
+        stream.write(ByteBuffer.wrap(MAGIC));
         byte[] format = files.format().getBytes(StandardCharsets.US_ASCII);
-        archive.sum.update(format);
-        archive.write(ByteBuffer.allocate(Short.BYTES + format.length)
+        stream.sum.update(format);
+        stream.write(ByteBuffer.allocate(Short.BYTES + format.length)
                 .putShort((short) format.length)
                 .put(format)
                 .flip());
         ByteBuffer buffer = ByteBuffer.allocate(PART_BYTES);
-        files.forEach((name, size, content) -> archive.file(name, size, content, buffer));
-        archive.begin(INDEX, OF_INDEX);
-        index.writeTo(archive.new Content());
-        archive.end();
-        archive.write(ByteBuffer.allocate(Short.BYTES));
+        files.forEach((name, size, content) -> stream.file(name, size, content, buffer));
+        stream.begin(INDEX, OF_INDEX);
+        index.writeTo(stream.new Content());
+        stream.end();
+        stream.write(ByteBuffer.allocate(Short.BYTES));
     }
 
     private void file(String name, long size, ReadableByteChannel content, ByteBuffer buffer) throws IOException {
@@ -114,7 +114,7 @@ public final class StoreArchive {
         progress.accept(written);
     }
 
-    /** The content of the file that was begun. */
+    /** Appends to the current file of the stream. */
     private final class Content implements WritableByteChannel {
 
         @Override
@@ -132,7 +132,7 @@ public final class StoreArchive {
 
         @Override
         public void close() {
-            // The file is ended by whoever began it.
+            // The caller of begin() ends the file.
         }
     }
 }

@@ -25,13 +25,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store's files go into one stream and come out of it, whole or not at all. */
-final class StoreArchiveTest {
+final class StoreStreamTest {
 
     private static final Path HERE = Path.of("/here");
     private static final byte[] INDEX = "an index".getBytes(StandardCharsets.UTF_8);
 
     private final CrashableDisk disk = new CrashableDisk();
-    private final ArchiveSink sink = new ArchiveSink(disk, HERE);
+    private final StoreSink sink = new StoreSink(disk, HERE);
     private final Random random = new Random(5);
 
     @ParameterizedTest
@@ -39,7 +39,7 @@ final class StoreArchiveTest {
     void filesComeOutAsTheyWentInHoweverTheStreamIsCut(int portion) throws Exception {
         Map<String, byte[]> files =
                 Map.of("a", bytes(0), "quoin.properties", bytes(33), "00000000000.xd", bytes(700_000));
-        send(archive(files), portion);
+        send(stream(files), portion);
         assertThat(sink.finish()).isEqualTo(HERE);
         assertThat(disk.list(HERE)).containsExactly("files", "format", "index");
         assertThat(disk.bytes(HERE.resolve("index"))).isEqualTo(INDEX);
@@ -55,22 +55,22 @@ final class StoreArchiveTest {
         for (int i = 0; i < 400; i++) {
             files.put(i + ".xd", bytes(10));
         }
-        send(archive(files), 4096);
+        send(stream(files), 4096);
         Path there = sink.finish().resolve("files");
         disk.syncDirectory(Path.of("/"));
         CrashableDisk after = disk.crashed(Crash.LOSE_UNSYNCED, random);
         files.forEach(
                 (name, content) -> assertThat(after.bytes(there.resolve(name))).isEqualTo(content));
-        assertThat(ArchiveSink.files(after, HERE).format()).isEqualTo("test");
+        assertThat(StoreSink.files(after, HERE).format()).isEqualTo("test");
     }
 
     @Test
     void everyFlippedByteIsFound() throws Exception {
-        byte[] archive = archive(Map.of("a", bytes(20), "b", bytes(3)));
-        for (int at = 0; at < archive.length; at++) {
-            byte[] damaged = archive.clone();
+        byte[] stream = stream(Map.of("a", bytes(20), "b", bytes(3)));
+        for (int at = 0; at < stream.length; at++) {
+            byte[] damaged = stream.clone();
             damaged[at] ^= 0x10;
-            ArchiveSink into = new ArchiveSink(new CrashableDisk(), HERE);
+            StoreSink into = new StoreSink(new CrashableDisk(), HERE);
             assertThatThrownBy(() -> {
                         into.write(ByteBuffer.wrap(damaged));
                         into.finish();
@@ -82,10 +82,10 @@ final class StoreArchiveTest {
 
     @Test
     void everyCutIsFoundAndNothingStays() throws Exception {
-        byte[] archive = archive(Map.of("a", bytes(20), "b", bytes(3)));
-        for (int length = 0; length < archive.length; length++) {
-            ArchiveSink into = new ArchiveSink(disk, HERE);
-            into.write(ByteBuffer.wrap(archive, 0, length));
+        byte[] stream = stream(Map.of("a", bytes(20), "b", bytes(3)));
+        for (int length = 0; length < stream.length; length++) {
+            StoreSink into = new StoreSink(disk, HERE);
+            into.write(ByteBuffer.wrap(stream, 0, length));
             assertThatThrownBy(into::finish).isInstanceOf(DamagedImageException.class);
             into.discard();
             assertThat(disk.exists(HERE)).isFalse();
@@ -94,8 +94,8 @@ final class StoreArchiveTest {
 
     @Test
     void bytesBehindTheEndAreRefused() throws Exception {
-        byte[] archive = archive(Map.of("a", bytes(20)));
-        assertThatThrownBy(() -> send(Arrays.copyOf(archive, archive.length + 1), 100))
+        byte[] stream = stream(Map.of("a", bytes(20)));
+        assertThatThrownBy(() -> send(Arrays.copyOf(stream, stream.length + 1), 100))
                 .isInstanceOf(DamagedImageException.class)
                 .hasMessageContaining("follow the end");
     }
@@ -103,26 +103,23 @@ final class StoreArchiveTest {
     @ParameterizedTest
     @ValueSource(strings = {"../out", "a/b", ".hidden", "", "a b"})
     void namesThatLeadElsewhereAreRefused(String name) throws Exception {
-        byte[] archive = archive(new TreeMap<>(Map.of(name, bytes(4), "z", bytes(4))));
-        assertThatThrownBy(() -> send(archive, 100)).isInstanceOf(DamagedImageException.class);
+        byte[] stream = stream(new TreeMap<>(Map.of(name, bytes(4), "z", bytes(4))));
+        assertThatThrownBy(() -> send(stream, 100)).isInstanceOf(DamagedImageException.class);
     }
 
     @Test
     void aFileThatIsShorterThanItSaidStopsTheStream() {
         StoreFiles files =
                 files(visitor -> visitor.file("a", 10, Channels.newChannel(new ByteArrayInputStream(new byte[9]))));
-        assertThatThrownBy(() -> StoreArchive.write(
-                        files,
-                        StoreArchiveTest::index,
-                        Channels.newChannel(new ByteArrayOutputStream()),
-                        written -> {}))
+        assertThatThrownBy(() -> StoreStream.write(
+                        files, StoreStreamTest::index, Channels.newChannel(new ByteArrayOutputStream()), written -> {}))
                 .isInstanceOf(EOFException.class)
                 .hasMessage("a ends 1 bytes early");
     }
 
-    private void send(byte[] archive, int portion) throws IOException {
-        for (int at = 0; at < archive.length; at += portion) {
-            sink.write(ByteBuffer.wrap(archive, at, Math.min(portion, archive.length - at)));
+    private void send(byte[] stream, int portion) throws IOException {
+        for (int at = 0; at < stream.length; at += portion) {
+            sink.write(ByteBuffer.wrap(stream, at, Math.min(portion, stream.length - at)));
         }
     }
 
@@ -132,7 +129,7 @@ final class StoreArchiveTest {
         return bytes;
     }
 
-    private static byte[] archive(Map<String, byte[]> files) throws IOException {
+    private static byte[] stream(Map<String, byte[]> files) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StoreFiles all = files(visitor -> {
             for (Map.Entry<String, byte[]> file : new TreeMap<>(files).entrySet()) {
@@ -142,7 +139,7 @@ final class StoreArchiveTest {
                         Channels.newChannel(new ByteArrayInputStream(file.getValue())));
             }
         });
-        StoreArchive.write(all, StoreArchiveTest::index, Channels.newChannel(out), written -> {});
+        StoreStream.write(all, StoreStreamTest::index, Channels.newChannel(out), written -> {});
         return out.toByteArray();
     }
 

@@ -1,0 +1,54 @@
+package dev.quoin.server.snapshot;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.server.config.FreeSpace;
+import dev.quoin.server.loop.LogWriter;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replaces the older checkpoints by a new one, if the disk has room for it. */
+record CheckpointSaver(
+        Checkpoints checkpoints, CheckpointRule rule, Supplier<StateStore> store, LogWriter log, FreeSpace freeSpace) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointSaver.class);
+
+    /** Disk space that checkpoints, and the log that is kept for them, leave free: two segments of the log. */
+    private static final long SPARE_BYTES = 128L << 20;
+
+    /**
+     * Saves a checkpoint. For a durable store it is a spare copy, which etcd does not have, so a failure must not stop
+     * the member.
+     *
+     * @param required whether a failure is thrown, as it is for a store that is not durable
+     * @return false if the disk has no room for it
+     */
+    boolean trySave(long index, BackendSnapshot pinned, boolean required) throws IOException {
+        long logBytes = log.bytesWritten();
+        if (!required && !hasRoom(store.get().sizeInUse())) {
+            LOG.warn("no disk space for a checkpoint; until there is, a lost backend needs a peer or a backup");
+            return false;
+        }
+        try {
+            checkpoints.write(index, pinned);
+            checkpoints.deleteBefore(index);
+        } catch (IOException e) {
+            if (required) {
+                throw e;
+            }
+            LOG.atWarn().setCause(e).log("failed to save a checkpoint; keeping the previous one and the log after it");
+        }
+        rule.saved(logBytes);
+        return true;
+    }
+
+    /**
+     * Whether the disks can spare this many bytes for rebuilding the store. Always true for a store that is not
+     * durable.
+     */
+    boolean hasRoom(long bytes) {
+        return !store.get().durable() || freeSpace.getAsLong() - bytes >= SPARE_BYTES;
+    }
+}
