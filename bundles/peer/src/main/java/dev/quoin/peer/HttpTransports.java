@@ -12,7 +12,7 @@ import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.PeerLoops;
-import dev.quoin.peer.http.SingleRequests;
+import dev.quoin.peer.http.PooledRequests;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     private final Clock clock;
     private final Gate gate;
     private final RaftHandler handler;
-    private final PeerRequests requests = new SingleRequests(this::dialer);
+    private final PeerRequests requests = new PooledRequests(this::dialer);
     private volatile @Nullable PeerTls tls;
     private final RelayedMeters meters = new RelayedMeters();
     private @Nullable PeerLoops loops;

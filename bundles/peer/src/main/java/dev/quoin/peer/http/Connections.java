@@ -15,14 +15,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small pool of keep-alive connections to one URL. A request that gets no response on a reused connection is retried
+ * A pool of keep-alive connections to one URL. A request that gets no response on a reused connection is retried
  * once on a new one. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
-    /** Below the 5 s after which etcd closes an idle connection. */
-    private static final int IDLE_MILLIS_MAX = 4_000;
+    /** Between the 4 s from one probe to the next, and the 5 s after which etcd closes an idle connection. */
+    private static final int IDLE_MILLIS_MAX = 4_500;
 
-    private static final int IDLE_MAX = 4;
+    private static final int IDLE_MAX = 64;
 
     private final Dialer dialer;
     private final MemberUrl url;

@@ -140,7 +140,7 @@ final class DialerTest {
         PeerTls tls = PeerPort.tls(Map.of("peer-auto-tls", true, "data-dir", directory.toString()));
         ProxyRules rules = new ProxyRules(Map.of(variable, "http://u:p%40@127.0.0.1:" + proxy.getLocalPort()));
         Dialer dialer = new Dialer(loops, () -> tls, new Gate(), rules);
-        return new SingleRequests(() -> dialer).send(PeerRequest.get(url, "/raft", Duration.ofSeconds(60)));
+        return new PooledRequests(() -> dialer).send(PeerRequest.get(url, "/raft", Duration.ofSeconds(60)));
     }
 
     private static String head(InputStream in) throws IOException {

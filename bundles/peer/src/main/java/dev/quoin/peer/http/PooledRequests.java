@@ -18,15 +18,22 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Sends each request over a connection of its own. */
-public final class SingleRequests implements PeerRequests {
+/**
+ * Sends requests to other members over keep-alive connections, with one pool for each URL. A follower forwards every lease renewal
+ * this way, and a TLS handshake takes several times as long as the request.
+ */
+public final class PooledRequests implements PeerRequests {
     private static final int BODY_BYTES_MAX = 64 << 20;
     private static final long DIAL_MILLIS_MAX = 5_000;
 
+    /** Beyond this many URLs all pools are closed, which forgets those of removed members. */
+    private static final int URLS_MAX = 256;
+
     private final Supplier<Dialer> dialer;
+    private final Map<MemberUrl, Connections> pools = new HashMap<>();
 
     /** @param dialer called for each request, so that the threads start only on first use */
-    public SingleRequests(Supplier<Dialer> dialer) {
+    public PooledRequests(Supplier<Dialer> dialer) {
         this.dialer = dialer;
     }
 
@@ -46,11 +53,17 @@ public final class SingleRequests implements PeerRequests {
             return CompletableFuture.failedFuture(new IOException(e.getMessage(), e));
         }
         long millis = Math.max(1, request.timeout().toMillis());
-        Connections connections = new Connections(open, url, Math.min(millis, DIAL_MILLIS_MAX));
-        return connections
+        return pool(open, url)
                 .send(() -> head(url, request), millis, BODY_BYTES_MAX)
-                .whenComplete((answer, failure) -> connections.close())
-                .thenApply(SingleRequests::response);
+                .thenApply(PooledRequests::response);
+    }
+
+    private synchronized Connections pool(Dialer open, MemberUrl url) {
+        if (pools.size() >= URLS_MAX && !pools.containsKey(url)) {
+            pools.values().forEach(Connections::close);
+            pools.clear();
+        }
+        return pools.computeIfAbsent(url, absent -> new Connections(open, url, DIAL_MILLIS_MAX));
     }
 
     private static FullHttpRequest head(MemberUrl url, PeerRequest request) {
@@ -60,7 +73,6 @@ public final class SingleRequests implements PeerRequests {
                 request.path(),
                 Unpooled.wrappedBuffer(request.body()));
         head.headers().set("Host", url.place());
-        head.headers().set("Connection", "close");
         if (request.body().length > 0 || !request.method().equals("GET")) {
             head.headers().set(HttpHeaderNames.CONTENT_LENGTH, request.body().length);
         }
