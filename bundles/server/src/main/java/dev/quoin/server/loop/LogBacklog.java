@@ -11,8 +11,12 @@ public final class LogBacklog {
     /** Entries up to this size, such as deletes and a starting member's attributes, never wait for room. */
     public static final int SMALL_ENTRY_BYTES = 1 << 10;
 
-    /** A snapshot is due after this many bytes of log. As many stay in memory after it, for lagging followers. */
+    /** A snapshot is due after this many bytes of log: the same for every heap from 512 MiB on. */
     public static final long INTERVAL_BYTES =
+            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    /** This many bytes of log stay in memory after a snapshot, for followers that lag. */
+    public static final long RETAINED_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** How long entries are kept for a reader of the log after its last request. */

@@ -355,7 +355,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             long last = Math.min(
                     snapshot.index(), backlog.lastRead(dependencies.clock().nanos()));
             loop.compact(Math.min(last, snapshot.index() - settings.catchUpEntries()));
-            loop.inspect(raft -> raft.compactToSize(Math.min(last, raft.applied()), LogBacklog.INTERVAL_BYTES));
+            loop.inspect(raft -> raft.compactToSize(Math.min(last, raft.applied()), LogBacklog.RETAINED_BYTES));
         }
         // A switch may end in an engine that is not durable, and relies on the checkpoint that it began with.
         // Read before hasRoom(), which sees that engine once the switch has ended.
