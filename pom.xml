@@ -95,6 +95,7 @@
     <javadoc.phase>verify</javadoc.phase>
 
     <!-- libraries -->
+    <accp.version>2.5.0</accp.version>
     <grpc.version>1.83.1</grpc.version>
     <jna.version>5.18.1</jna.version>
     <perfmark.version>0.27.0</perfmark.version>

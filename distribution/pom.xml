@@ -247,6 +247,59 @@
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>
+          <!-- lib/native: the classes are the same for every architecture. See NativeCryptography. -->
+          <execution>
+            <id>cryptography-provider</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${accp.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <outputDirectory>${project.build.directory}/quoin/lib/native</outputDirectory>
+                  <destFileName>AmazonCorrettoCryptoProvider.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>cryptography-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <includes>**/*.so</includes>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${accp.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <outputDirectory>${project.build.directory}/quoin/lib/native/Linux-amd64</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${accp.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                  <outputDirectory>${project.build.directory}/quoin/lib/native/Linux-aarch64</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <!-- For index.xml: it reads the .cfg files of a framework that bnd launches. -->
           <execution>
             <id>fileinstall</id>

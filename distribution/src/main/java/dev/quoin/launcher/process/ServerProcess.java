@@ -26,7 +26,7 @@ import org.osgi.framework.BundleException;
  * stopped from within, and when the member was removed from its cluster; with 1 when it gives up or cannot be stopped. A JVM left to itself would exit with 143.
  */
 public final class ServerProcess {
-    /** After this, who still waits for a service is named once. */
+    /** After this time, the components that still wait for a service are logged once. */
     private static final long PATIENCE_SECONDS = 10;
 
     /** What {@link #await} returns after a failure that {@link #fallBackOn} accepts. */
@@ -35,14 +35,16 @@ public final class ServerProcess {
     private final ServerFramework framework;
     private final Thread hook = new Thread(this::end, "quoin-stop");
     private Predicate<String> fallback = reason -> false;
+    private final Path home;
     private final CacheDirectory cache;
     private final LaunchLog log;
     private volatile int status;
     private volatile boolean ending;
-    /** The process ends by itself, as against by a signal. */
+    /** Whether the process ends by itself, and not because of a signal. */
     private volatile boolean ended;
 
-    private ServerProcess(ServerFramework framework, CacheDirectory cache, LaunchLog log) {
+    private ServerProcess(ServerFramework framework, Path home, CacheDirectory cache, LaunchLog log) {
+        this.home = home;
         this.framework = framework;
         this.cache = cache;
         this.log = log;
@@ -52,7 +54,7 @@ public final class ServerProcess {
             throws IOException, Refusal {
         CacheDirectory cache =
                 CacheDirectory.createInFirst(temporaryDirectories(facts), System.getenv(ServiceManager.SOCKET) != null);
-        ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts, log), cache, log);
+        ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts, log), home, cache, log);
         process.framework.onWarning(warning -> log.write(LogLevel.WARN, warning));
         // Every end comes through here: a signal, System.exit, and the last thread's return.
         Runtime.getRuntime().addShutdownHook(process.hook);
@@ -95,6 +97,9 @@ public final class ServerProcess {
     }
 
     public void start(List<BundleEntry> bundles, Map<String, Map<String, Object>> configurations) throws Refusal {
+        if (NativeCryptography.isUseful(configurations)) {
+            NativeCryptography.install(home, log);
+        }
         try {
             framework.start(bundles, configurations);
         } catch (Refusal refusal) {
@@ -129,7 +134,7 @@ public final class ServerProcess {
         try {
             status = end.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            tellWhoWaits();
+            logWaitingComponents();
             status = end.join();
         } catch (InterruptedException | ExecutionException e) {
             throw new IllegalStateException(e);
@@ -167,7 +172,7 @@ public final class ServerProcess {
         return 1;
     }
 
-    private void tellWhoWaits() {
+    private void logWaitingComponents() {
         framework
                 .waiting()
                 .forEach((component, services) -> log.write(

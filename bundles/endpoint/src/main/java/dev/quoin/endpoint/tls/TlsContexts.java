@@ -50,6 +50,7 @@ final class TlsContexts {
                 ? new Reloaded<>(List.of(), first -> verifies ? jvmAuthorities() : List.of())
                 : new Reloaded<>(List.of(files.trusted()), first -> authorities(files.trusted(), first));
         this.built = build(identity == null ? null : identity.current(), roots.current());
+        ProviderLog.once();
     }
 
     /** The context for the next connection. A new context resumes none of the client sessions of the one before. */

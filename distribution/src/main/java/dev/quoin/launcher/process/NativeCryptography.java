@@ -1,0 +1,110 @@
+package dev.quoin.launcher.process;
+
+import dev.quoin.launcher.flags.LaunchLog;
+import dev.quoin.lib.log.LogLevel;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Provider;
+import java.security.Security;
+import java.util.Map;
+import javax.crypto.Cipher;
+
+/**
+ * Puts the Amazon Corretto Crypto Provider before the JDK's providers. The handshake and the rules for certificates remain the
+ * JDK's; ciphers, signatures and digests run in native code, and so are fast before any compiler has seen them.
+ *
+ * <p>The native library is loaded from the distribution's {@code lib/native}, where the build has unpacked it. The provider itself
+ * would unpack it into a temporary directory, which may be read-only or {@code noexec}.
+ */
+final class NativeCryptography {
+    /** A system property that names the provider once it is logged. The endpoint logs the provider where this is not set. */
+    private static final String LOGGED = "quoin.tls.provider";
+
+    /** A system property; {@code false} keeps the JDK's providers, such as a FIPS provider in {@code java.security}. */
+    private static final String ENABLED = "quoin.tls.native";
+
+    private static final String PACKAGE = "com.amazon.corretto.crypto.provider.";
+    private static final String MESSAGE = "chose the provider of TLS cryptography";
+
+    private NativeCryptography() {}
+
+    /** Whether a configuration names a TLS URL or a certificate. Loading the provider takes a fifth of a second. */
+    static boolean isUseful(Map<String, Map<String, Object>> configurations) {
+        return configurations.values().stream()
+                .flatMap(configuration -> configuration.entrySet().stream())
+                .anyMatch(property -> usesTls(
+                        property.getKey(),
+                        property.getValue() instanceof String[] list
+                                ? String.join(",", list)
+                                : String.valueOf(property.getValue())));
+    }
+
+    private static boolean usesTls(String name, String value) {
+        return value.contains("https://")
+                || value.contains("unixs:")
+                || (!value.isEmpty()
+                        && (name.endsWith("cert") || name.endsWith("cert-file") || name.endsWith("ca-file")));
+    }
+
+    /** Installs the provider if it can be loaded, and logs which one serves. Does nothing the second time. */
+    static void install(Path home, LaunchLog log) {
+        if (System.getProperty(LOGGED) != null) {
+            return;
+        }
+        String error = "";
+        try {
+            if (!"false".equals(System.getProperty(ENABLED))) {
+                Security.insertProviderAt(load(home.resolve("lib/native")), 1);
+            }
+        } catch (IOException | ReflectiveOperationException | LinkageError | SecurityException e) {
+            error = e.toString();
+        }
+        String provider = providerOfAesGcm();
+        System.setProperty(LOGGED, provider);
+        if (error.isEmpty()) {
+            log.write(LogLevel.INFO, MESSAGE, "provider", provider);
+        } else {
+            log.write(LogLevel.INFO, MESSAGE, "provider", provider, "native-provider-error", error);
+        }
+    }
+
+    /** Also runs the native provider's self-tests; if they fail, the next provider serves. */
+    private static String providerOfAesGcm() {
+        try {
+            return Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName();
+        } catch (GeneralSecurityException e) {
+            return "none";
+        }
+    }
+
+    private static Provider load(Path directory) throws IOException, ReflectiveOperationException {
+        String platform = System.getProperty("os.name") + "-" + System.getProperty("os.arch");
+        Path library = directory.resolve(platform).resolve(System.mapLibraryName("amazonCorrettoCryptoProvider"));
+        if (!Files.exists(library)) {
+            throw new NoSuchFileException(library.toString());
+        }
+        System.setProperty(PACKAGE + "useExternalLib", "true");
+        System.setProperty(PACKAGE + "registerSecureRandom", "false");
+        URL jar = directory.resolve("AmazonCorrettoCryptoProvider.jar").toUri().toURL();
+        ClassLoader loader = new URLClassLoader(new URL[] {jar}, ClassLoader.getPlatformClassLoader()) {
+            @Override
+            protected String findLibrary(String name) {
+                return library.toString();
+            }
+        };
+        Class<?> type = loader.loadClass(PACKAGE + "AmazonCorrettoCryptoProvider");
+        Provider provider = (Provider) type.getField("INSTANCE").get(null);
+        if (type.getMethod("getLoadingError").invoke(provider) instanceof Throwable failure) {
+            Throwable[] causes = failure.getCause() == null
+                    ? new Throwable[0]
+                    : failure.getCause().getSuppressed();
+            throw new IOException("cannot load " + library + ": " + (causes.length > 0 ? causes[0] : failure), failure);
+        }
+        return provider;
+    }
+}
