@@ -101,13 +101,12 @@ final class ApiServer implements AutoCloseable {
         return (System.nanoTime() - begun) / 1e9;
     }
 
-    /** Creates ({@code POST}) or replaces ({@code PUT}) ConfigMaps of 1 kB, from several clients at once. */
-    double secondsToWrite(String method, int objects) throws IOException, InterruptedException {
+    /** Creates ConfigMaps of 1 kB, from several clients at once. */
+    double secondsToCreate(int objects) throws IOException, InterruptedException {
         List<Callable<String>> writes = new ArrayList<>();
         for (int i = 0; i < objects; i++) {
-            String name = "object-" + i;
-            String body = "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"" + method + "\":\"" + DATA + "\"}}";
-            writes.add(() -> send(request(method, method.equals("PUT") ? "/" + name : "", body)));
+            String body = "{\"metadata\":{\"name\":\"object-" + i + "\"},\"data\":{\"k\":\"" + DATA + "\"}}";
+            writes.add(() -> send(creation(body)));
         }
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
         try {
@@ -123,17 +122,6 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Lists them all. */
-    double secondsToList(int objects) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
-        String list = send(request("GET", "", ""));
-        double seconds = (System.nanoTime() - begun) / 1e9;
-        if (list.length() < (long) objects * DATA.length()) {
-            throw new IOException("a list of only " + list.length() + " characters");
-        }
-        return seconds;
-    }
-
     private String send(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() / 100 != 2) {
@@ -142,18 +130,17 @@ final class ApiServer implements AutoCloseable {
         return response.body();
     }
 
-    private HttpRequest request(String method, String path, String body) {
-        return HttpRequest.newBuilder(
-                        URI.create("https://127.0.0.1:" + port + "/api/v1/namespaces/default/configmaps" + path))
+    private HttpRequest creation(String body) {
+        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/api/v1/namespaces/default/configmaps"))
                 .header("Authorization", "Bearer test")
                 .header("Content-Type", "application/json")
                 .timeout(WRITE_MAX)
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
     }
 
     private void write() {
-        HttpRequest request = request("POST", "", CONFIG_MAP);
+        HttpRequest request = creation(CONFIG_MAP);
         Callable<String> attempt = () -> {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
             return response.statusCode() + " " + response.body();

@@ -1,10 +1,15 @@
 package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Await;
-import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
+import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A {@link Cluster} of three members of one subject, measured from outside. */
 final class ClusterProcesses implements AutoCloseable {
@@ -59,18 +65,34 @@ final class ClusterProcesses implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** A member that does not lead. */
+    ServerProcess follower() {
+        ServerProcess leader = leader();
+        return members.stream()
+                .filter(member -> !member.equals(leader))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /**
-     * Adds an empty member, waits until it has applied what the others have, and removes it again. Not with TLS.
+     * Adds an empty member, waits until it has applied what the others have, and removes it again.
      *
      * @return seconds from the start of its process
      */
     double addAndCatchUp() throws IOException {
-        Server leader = leader().server();
+        ServerProcess leader = leader();
         Server added = cluster.newMember(subject.kind());
-        try (Client toLeader = new Client(leader);
-                Client toAdded = new Client(added)) {
-            cluster.announce(added, leader, false);
-            long revision = toLeader.status().getHeader().getRevision();
+        try (Connections toLeader = new Connections(leader, 1);
+                Connections toAdded = new Connections(members.get(MEMBERS), 1)) {
+            ClusterGrpc.ClusterBlockingStub membership =
+                    ClusterGrpc.newBlockingStub(toLeader.channels().get(0));
+            MemberAddRequest request =
+                    MemberAddRequest.newBuilder().addPeerURLs(added.peerUrl()).build();
+            // Both changes are refused until the members have been connected for five seconds.
+            long id = Await.answer("member add", () -> membership.memberAdd(request))
+                    .getMember()
+                    .getID();
+            long revision = revision(toLeader);
             long begun = System.nanoTime();
             cluster.startAnnounced(added);
             Await.that(added + " to catch up")
@@ -78,16 +100,26 @@ final class ClusterProcesses implements AutoCloseable {
                     .pollInterval(CATCH_UP_POLL_INTERVAL)
                     .failFast(added::hasExited)
                     .ignoreException(StatusRuntimeException.class)
-                    .until(() -> {
-                        toAdded.reconnect();
-                        return toAdded.status().getHeader().getRevision() >= revision;
-                    });
+                    .until(() -> revision(toAdded) >= revision);
             double seconds = (System.nanoTime() - begun) / 1e9;
-            cluster.remove(added, leader);
+            Await.answer(
+                    "member remove",
+                    () -> membership.memberRemove(
+                            MemberRemoveRequest.newBuilder().setID(id).build()));
             cluster.forget(added);
             members.remove(MEMBERS).close();
             return seconds;
         }
+    }
+
+    private static long revision(Connections to) {
+        ManagedChannel channel = to.channels().get(0);
+        channel.resetConnectBackoff();
+        return MaintenanceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .status(StatusRequest.getDefaultInstance())
+                .getHeader()
+                .getRevision();
     }
 
     /** Runs a load on its members; what they printed last is told where a request fails. */

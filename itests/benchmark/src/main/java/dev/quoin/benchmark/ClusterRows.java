@@ -2,13 +2,11 @@ package dev.quoin.benchmark;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 
 /** The rows of three members of each. CPU is that of all three. */
 final class ClusterRows {
 
     private static final long WARM_UP = 400_000;
-    private static final long CAUGHT_UP_KEYS = 1_000_000;
     private static final String LEADER_LOSS = "ms without a successful put after the leader's SIGKILL";
 
     private final Pair pair;
@@ -39,7 +37,6 @@ final class ClusterRows {
             for (Row row : chosen) {
                 compare(row, a, b);
             }
-            catchUp(a, b);
         }
     }
 
@@ -91,20 +88,5 @@ final class ClusterRows {
             double seconds = cluster.run(load, row.count());
             return Figures.of(row.count(), seconds, cluster.cpuSeconds() - cpuBefore, load.latencies());
         }
-    }
-
-    private void catchUp(ClusterProcesses a, ClusterProcesses b) throws IOException, InterruptedException {
-        Requests keys = new Requests(options.scaled(CAUGHT_UP_KEYS));
-        String name = String.format(Locale.ROOT, "seconds until a new member has caught up with %,d keys", keys.keys());
-        if (!options.wants(name)) {
-            return;
-        }
-        for (ClusterProcesses cluster : List.of(a, b)) {
-            try (Connections to = new Connections(cluster.members(), options.width(99))) {
-                cluster.run(new Load(to.channels(), options.width(999), keys.sequentialPuts()), keys.keys());
-            }
-        }
-        pair.inTurn(options.rounds, List.of(name), subject ->
-                new double[] {pair.choose(subject, a, b).addAndCatchUp()});
     }
 }

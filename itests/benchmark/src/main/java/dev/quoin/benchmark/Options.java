@@ -14,7 +14,7 @@ final class Options {
     private static final int SMOKE_CLIENTS_MAX = 6;
 
     final List<String> groups = new ArrayList<>();
-    int rounds = 5;
+    int rounds = 3;
     double scale = 1;
     String serverCpus = "0";
     Path etcd =
@@ -22,6 +22,9 @@ final class Options {
 
     @Nullable
     Path loadTool;
+
+    @Nullable
+    Path chart;
 
     boolean smoke;
     int leaderKills = 40;
@@ -46,6 +49,7 @@ final class Options {
                     options.loadTool = Path.of(value);
                 }
                 case "--etcd" -> options.etcd = Path.of(value).toAbsolutePath();
+                case "--chart" -> options.chart = Path.of(value);
                 case "--rounds" -> options.rounds = Integer.parseInt(value);
                 case "--scale" -> options.scale = Double.parseDouble(value);
                 case "--server-cpus" -> options.serverCpus = value;
@@ -109,8 +113,9 @@ final class Options {
 
             Options:
               --etcd=FILE       the baseline (3.7, from itests/compat/peers/build); may be another Quoin's bin/etcd
+              --chart=FILE      where --production writes an SVG of the throughput over the puts served
               --only=REGEX      only the rows in whose name REGEX is found
-              --rounds=N        rounds of each row (5)
+              --rounds=N        rounds of each row (3)
               --scale=X         times as many requests (1)
               --server-cpus=L   processors of the servers (0); DRIVER_CPUS sets the driver's (1)
               --shared          servers and driver share processors 0 and 1

@@ -20,6 +20,11 @@ final class Report {
         table = "";
     }
 
+    /** One figure of one round, on the standard error, so that the tables stay apart. */
+    static void progress(String what, double figure) {
+        System.err.println("    " + what + ": " + number(figure));
+    }
+
     static void row(Comparison comparison) {
         print(
                 REQUESTS,

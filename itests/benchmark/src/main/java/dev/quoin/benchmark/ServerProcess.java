@@ -7,7 +7,6 @@ import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,26 +162,6 @@ final class ServerProcess implements AutoCloseable {
     /** A size from the process's status: {@code VmRSS}, or {@code VmHWM} for the largest resident set so far. */
     double mebibytes(String field) throws IOException {
         return counter(proc("status"), field) / 1024;
-    }
-
-    /** System calls that read or wrote so far: on sockets, files and event descriptors. */
-    double readsAndWrites() throws IOException {
-        return counter(proc("io"), "sysc");
-    }
-
-    /** How often its threads have waited so far. */
-    double threadSwitches() throws IOException {
-        double sum = 0;
-        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(proc("task"))) {
-            for (Path task : tasks) {
-                try {
-                    sum += counter(task.resolve("status"), "voluntary_ctxt_switches");
-                } catch (IOException e) {
-                    // The thread has ended.
-                }
-            }
-        }
-        return sum;
     }
 
     private Path proc(String name) {
