@@ -51,7 +51,7 @@
               <org.opencontainers.image.title>Quoin</org.opencontainers.image.title>
               <org.opencontainers.image.version>${image.version}</org.opencontainers.image.version>
             </labels>
-            <!-- The class archives are valid only for jars with this time; ./build sets the same. -->
+            <!-- The class caches are valid only for jars with this time; ./build sets the same. -->
             <filesModificationTime>EPOCH_PLUS_SECOND</filesModificationTime>
           </container>
           <extraDirectories>

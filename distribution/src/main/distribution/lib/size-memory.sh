@@ -1,4 +1,4 @@
-# Sourced by bin/etcd: sizes the heap and the direct memory. All numbers are MiB. docs/sizing-and-tuning.md has a table.
+# Sourced by run-java.sh: sizes the server's heap and the direct memory. All numbers are MiB. docs/sizing-and-tuning.md has a table.
 
 # lower_to FILE: lowers $memory to the limit in a cgroup file, unless that is missing or "max".
 lower_to() {
@@ -45,42 +45,70 @@ find_memory() {
   done <"$1/proc/self/cgroup"
 }
 
-# parse_size NAME VALUE: sets $size from a size as the JVM takes it.
-parse_size() {
-  size=${2%[kKmMgGtT]}
+# to_mebibytes VALUE: sets $size from a size as the JVM takes it, or to 0.
+to_mebibytes() {
+  size=${1%[kKmMgGtT]}
   case $size in
     '' | *[!0-9]* | 0*) size=0 ;;
   esac
-  case $2 in
+  case $1 in
     *[kK]) size=$((size / 1024)) ;;
     *[mM]) ;;
     *[gG]) size=$((size * 1024)) ;;
     *[tT]) size=$((size * 1048576)) ;;
     *) size=$((size / 1048576)) ;;
   esac
+}
+
+# parse_size NAME VALUE: the same, but ends the script if VALUE is not a usable size.
+parse_size() {
+  to_mebibytes "$2"
   [ "$size" -ge 16 ] && return 0
   printf 'etcd: %s is "%s": give a size of at least 16m, such as 512m or 4g\n' "$1" "$2" >&2
   exit 2
 }
 
-# size_memory ROOT: sets $memory, $heap and $direct. ROOT is empty but in tests.
+# take_sizes OPTIONS: sets $heap, $initial_heap and $direct from the JVM's options for them.
+take_sizes() {
+  set -f
+  for option in $1; do
+    case $option in
+      -Xmx*) parse_size -Xmx "${option#-Xmx}" && heap=$size ;;
+      -XX:MaxHeapSize=*) parse_size "${option%%=*}" "${option#*=}" && heap=$size ;;
+      -XX:MaxRAMPercentage=*) percent=${option#*=} ;;
+      -Xms*) to_mebibytes "${option#-Xms}" && initial_heap=$size ;;
+      -XX:InitialHeapSize=* | -XX:MinHeapSize=*) to_mebibytes "${option#*=}" && initial_heap=$size ;;
+      -XX:MaxDirectMemorySize=0) direct='' ;;
+      -XX:MaxDirectMemorySize=*) parse_size "${option%%=*}" "${option#*=}" && direct=$size ;;
+      -XX:MaxRAM=*) parse_size "${option%%=*}" "${option#*=}" && memory=$size ;;
+    esac
+  done
+  set +f
+}
+
+# size_memory ROOT FIRST LAST: sets $memory, $heap and $direct. ROOT is empty but in tests. FIRST and LAST are the user's options
+# that QUOIN_HEAP and QUOIN_DIRECT override, and those that override these variables.
 size_memory() {
   find_memory "$1"
-  if [ -n "${QUOIN_DIRECT:-}" ]; then
-    parse_size QUOIN_DIRECT "$QUOIN_DIRECT"
-    direct=$size
-  else
+  heap='' direct='' percent='' initial_heap=0
+  take_sizes "${2:-}"
+  [ -z "${QUOIN_HEAP:-}" ] || { parse_size QUOIN_HEAP "$QUOIN_HEAP" && heap=$size; }
+  [ -z "${QUOIN_DIRECT:-}" ] || { parse_size QUOIN_DIRECT "$QUOIN_DIRECT" && direct=$size; }
+  take_sizes "${3:-}"
+  if [ -z "$direct" ]; then
     direct=$((memory / 6))
     direct=$((direct < 48 ? 48 : direct > 4096 ? 4096 : direct))
   fi
-  if [ -n "${QUOIN_HEAP:-}" ]; then
-    parse_size QUOIN_HEAP "$QUOIN_HEAP"
-    heap=$size
-  else
-    # The JVM itself takes about 140 MiB, and its collector up to a tenth of the heap. Of larger machines the page cache gets a
-    # third.
-    heap=$(((memory - direct - 140) * 8 / 10))
-    heap=$((heap > memory / 2 ? memory / 2 : heap))
-    heap=$((heap < 64 ? 64 : heap > 16384 ? 16384 : heap))
-  fi
+  [ -z "$heap" ] || return 0
+  case ${percent%%.*} in
+    [1-9] | [1-9][0-9] | 100) heap=$((memory * ${percent%%.*} / 100)) ;;
+    *)
+      # The JVM itself takes about 140 MiB, and its collector up to a tenth of the heap. Of larger machines the page cache gets a
+      # third.
+      heap=$(((memory - direct - 140) * 8 / 10))
+      heap=$((heap > memory / 2 ? memory / 2 : heap))
+      heap=$((heap < 64 ? 64 : heap > 16384 ? 16384 : heap))
+      ;;
+  esac
+  heap=$((heap < initial_heap ? initial_heap : heap))
 }

@@ -10,6 +10,7 @@ import dev.quoin.launcher.framework.ConfigurationFiles;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.process.HeapTrimmer;
 import dev.quoin.launcher.process.JulLines;
 import dev.quoin.launcher.process.NetworkDefaults;
 import dev.quoin.launcher.process.ServerProcess;
@@ -46,11 +47,12 @@ public final class Main {
         run(plan.orElseThrow(), prepare());
     }
 
-    /** Sets the system properties that bundles read, and returns the distribution's directory. */
+    /** Sets up the JVM and the system properties that bundles read, and returns the distribution's directory. */
     private static Path prepare() {
         System.setProperty("java.util.logging.config.class", JulLines.Configuration.class.getName());
         System.setProperty("io.netty.jfr.enabled", "false");
         NetworkDefaults.apply();
+        HeapTrimmer.start();
         return Path.of(System.getProperty("quoin.home", ".")).toAbsolutePath();
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the scripts use and make a class archive. The JVM is a mock; {@link DistributionIT} has the real one. */
+/** When the scripts use and make a class cache. The JVM is a mock; {@link DistributionIT} has the real one. */
 class ClassArchiveIT {
     private static final Path BUILT = Path.of(System.getProperty("quoin.home"));
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -182,7 +182,7 @@ class ClassArchiveIT {
         share(Map.of());
         mode(home.resolve("lib"), "755");
         mode(home.resolve("shared"), "775");
-        assertThat(options(Map.of())).contains("ignoring the class archive").doesNotContain("SharedArchiveFile");
+        assertThat(options(Map.of())).contains("ignoring the class cache").doesNotContain("SharedArchiveFile");
         mode(home.resolve("lib"), "775");
         assertThat(options(Map.of())).contains("SharedArchiveFile");
     }

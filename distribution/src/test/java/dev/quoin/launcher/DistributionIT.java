@@ -92,7 +92,7 @@ class DistributionIT {
     @Test
     void sharesEveryBundleButScr() throws IOException {
         Process list = new ProcessBuilder(
-                        "sh", "-c", "home=$0; . \"$0/lib/class-archive.sh\"; shared_bundles", HOME.toString())
+                        "sh", "-c", "home=$0; . \"$0/lib/class-cache.sh\"; shared_bundles", HOME.toString())
                 .start();
         List<String> shared = list.inputReader(StandardCharsets.UTF_8).lines().toList();
         try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {

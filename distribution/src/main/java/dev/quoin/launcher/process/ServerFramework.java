@@ -145,7 +145,7 @@ public final class ServerFramework {
         whenServing = action;
     }
 
-    /** Who is told of problems that do not keep the framework from starting. */
+    /** Sets the consumer of warnings: problems that do not keep the framework from starting. */
     public void onWarning(Consumer<String> listener) {
         warnings = listener;
     }
@@ -200,7 +200,8 @@ public final class ServerFramework {
             List<Bundle> installed = order.bundles();
             check.check(installed);
             framework.start();
-            // All at once costs a tenth less than one by one; who cannot be resolved says so when it is started.
+            // All at once costs a tenth less than one by one; a bundle that cannot be resolved fails when it is
+            // started.
             FrameworkWiring wiring = framework.adapt(FrameworkWiring.class);
             wiring.resolveBundles(installed);
             classPath.begin(installed, wiring.getDependencyClosure(updates.installed()));
@@ -318,8 +319,8 @@ public final class ServerFramework {
     }
 
     /**
-     * When the framework is to stop, the member goes first: a leader transfers leadership to another member, for which it needs the way
-     * to it, that is the endpoint with its streams.
+     * When the framework is to stop, the member goes first: a leader transfers leadership to another member, for which it needs
+     * the endpoint with its peer streams.
      */
     private void bundleChanged(BundleEvent event) {
         if (event.getType() != BundleEvent.STOPPING || event.getBundle().getBundleId() != Constants.SYSTEM_BUNDLE_ID) {

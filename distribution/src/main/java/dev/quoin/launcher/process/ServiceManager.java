@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * systemd, or whoever else named a socket in {@code NOTIFY_SOCKET}: a path, or with a leading {@code @} a name in Linux's
+ * systemd, or another service manager that names a socket in {@code NOTIFY_SOCKET}: a path, or with a leading {@code @} a name in Linux's
  * abstract name space. The JDK has no datagram sockets of this kind. The library that reaches libc for one is loaded only
- * where there is somebody to tell.
+ * if the variable is set.
  */
 public final class ServiceManager {
     /** Environment variable with the socket's name. */
@@ -47,7 +47,7 @@ public final class ServiceManager {
      * Says that the member serves.
      *
      * @param scratch as in {@link LibC#calls}
-     * @throws IOException where nobody listens, or nothing native can be loaded
+     * @throws IOException if no process listens on the socket, or the native library cannot be loaded
      */
     void tellReady(Path scratch) throws IOException {
         byte[] address = address(socket);

@@ -80,7 +80,7 @@ final class ImageTest {
 
         Path volume = volume("member");
         String client = "http://127.0.0.1:" + Ports.free();
-        String peer = "http://127.0.0.1:" + Ports.free();
+        String peer = "https://127.0.0.1:" + Ports.free();
         Path log = directory.resolve("member.log");
         Process etcd = container(
                         image(),
@@ -90,7 +90,8 @@ final class ImageTest {
                         "--data-dir=/var/etcd/data",
                         "--listen-client-urls=" + client,
                         "--advertise-client-urls=" + client,
-                        "--listen-peer-urls=" + peer)
+                        "--listen-peer-urls=" + peer,
+                        "--peer-auto-tls")
                 .redirectOutput(log.toFile())
                 .start();
         try {
@@ -110,6 +111,7 @@ final class ImageTest {
 
             List<String> options = List.of(Files.readString(Path.of("/proc/" + etcd.pid() + "/cmdline"))
                     .split("\0", -1));
+            assertThat(options).startsWith("etcd");
             assertThat(options)
                     .filteredOn(option -> option.startsWith("-Xmx"))
                     .singleElement()
@@ -119,7 +121,9 @@ final class ImageTest {
             assertThat(etcd.onExit().join().exitValue()).isZero();
             assertThat(Files.readString(volume.resolve("classes")))
                     .contains("dev.quoin.launcher.Main source: shared objects file");
-            assertThat(Files.readString(log)).doesNotContain("\"level\":\"error\"", "not found");
+            assertThat(Files.readString(log))
+                    .contains("\"provider\":\"AmazonCorrettoCryptoProvider\"")
+                    .doesNotContain("\"level\":\"error\"", "not found");
         } finally {
             etcd.destroyForcibly().onExit().join();
         }

@@ -1,23 +1,7 @@
-# Sourced by bin/etcd, bin/etcdctl and bin/share-classes (home is the distribution, java the JVM): names the server's class
-# archive, and decides whether an archive may be loaded.
+# Sourced by bin/etcd, bin/etcdctl and bin/share-classes (after find-java.sh): names the server's class
+# cache, and decides whether a cache may be loaded.
 
-# find_version: sets $jvm, $version and $build. The file "release" has them; asking the JVM would take half as long as a start.
-find_version() {
-  jvm=$(readlink -f "$java")
-  jvm=${jvm%/bin/java}
-  version=0 build=
-  [ -r "$jvm/release" ] || return 0
-  while IFS='=' read -r key value; do
-    value=${value#\"}
-    value=${value%\"}
-    case $key in
-      JAVA_VERSION) version=${value%%[.+-]*} ;;
-      JAVA_RUNTIME_VERSION) build=$value ;;
-    esac
-  done <"$jvm/release"
-}
-
-# shared_bundles: prints the bundles that go on the class path, since the JVM archives what is there. Third-party bundles keep
+# shared_bundles: prints the bundles that go on the class path, since the JVM caches what is there. Third-party bundles keep
 # their own class loaders, and so does SCR, which looks up the bundle of its class loader. Every library that one of our bundles
 # imports must be listed here.
 shared_bundles() {
@@ -29,7 +13,6 @@ shared_bundles() {
 # find_archive: sets $bundles, and $archive, which may not exist yet. Its name holds a checksum of all that it depends on: the JVM,
 # the place of the distribution, and the size and time of each jar.
 find_archive() {
-  find_version
   bundles=$(shared_bundles)
   # shellcheck disable=SC2086 # Maven coordinates have no spaces
   key=$(cd "$home" && set -- "$jvm/lib/modules" lib/*.jar $bundles && {
@@ -47,8 +30,8 @@ find_archive() {
   archive=${cache%%:*}/${key%% *}/$name
 }
 
-# check_archive: an archive is code, so only this user, root, and whoever can change the jars may be able to change it.
-# Succeeds if that holds for the directory of $archive, which must exist. Sets $trusted to the archive's real path if it holds for
+# check_archive: a cache is code, so only this user, root, and the users who can change the jars may be able to change it.
+# Succeeds if that holds for the directory of $archive, which must exist. Sets $trusted to the cache's real path if it holds for
 # the file too, and else to nothing.
 check_archive() {
   trusted=
@@ -63,7 +46,7 @@ check_archive() {
   fi
   archive=$above/${archive##*/}
 
-  # The directories from the root, or from the installation, down to the archive; then the archive.
+  # The directories from the root, or from the installation, down to the cache; then the cache.
   set --
   [ ! -r "$archive" ] || set -- "$archive"
   while [ "$above" != "$top" ]; do
@@ -95,7 +78,7 @@ is_protected() {
   # shellcheck disable=SC3067 # every sh in use has -O
   [ -O "$1" ] || [ "${2%%:*}" = 0 ] || [ "${2%%:*}" = "${installer%%:*}" ] || return 1
   case ${2##*:} in
-    # In a sticky directory, such as /tmp, others cannot replace a subdirectory. But they could add an archive.
+    # In a sticky directory, such as /tmp, others cannot replace a subdirectory. But they could add a cache.
     d????????[tT]) [ "$1" != "${archive%/*}" ] ;;
     ????????w?) return 1 ;;
     ?????w????)
@@ -108,7 +91,7 @@ is_protected() {
   esac
 }
 
-# make_archive_directory: creates the directory of $archive, and succeeds if an archive may be written there.
+# make_archive_directory: creates the directory of $archive, and succeeds if a cache may be written there.
 make_archive_directory() {
   (umask 022 && mkdir -p "${archive%/*}") 2>/dev/null && check_archive
 }

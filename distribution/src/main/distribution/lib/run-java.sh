@@ -1,0 +1,187 @@
+# Sourced by the commands in bin (home is the distribution): the one place that puts the JVM's options together and starts it.
+# docs/sizing-and-tuning.md explains the options.
+#
+# A user's option wins over ours. The JVM reads JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS before its command line, so the order does
+# not ensure that: an option of ours is left out when the user names the same one.
+
+java='' version=''
+. "$home/lib/find-java.sh"
+. "$home/lib/size-memory.sh"
+
+# Arguments and file names are UTF-8 in any locale; the JVM takes their encoding from the locale alone.
+export QUOIN_LC_ALL="${LC_ALL:-}"
+[ ! -d /proc/self ] || export LC_ALL=C.UTF-8
+
+# words OPTIONS: sets $words to the options, and those of the files that they name, each unquoted and followed by a space.
+words() {
+  words=''
+  set -f
+  for word in $1; do
+    case $word in
+      @*) word=$(sed 's/#.*//' "${word#@}" 2>/dev/null) ;;
+      -XX:VMOptionsFile=*) word=$(cat "${word#*=}" 2>/dev/null) ;;
+    esac
+    for part in $word; do
+      part=${part#[\"\']}
+      words="$words${part%[\"\']} "
+    done
+  done
+  set +f
+}
+
+# use_options OPTIONS: OPTIONS is the value of the program's own variable. Sets $user to all of the user's options, in the order in
+# which the JVM reads them. QUOIN_HEAP and QUOIN_DIRECT override $user_first, and $user_last overrides them.
+use_options() {
+  own_options=$1 options='' cache_option=''
+  words "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+  user_first=$words
+  words "$1 ${_JAVA_OPTIONS:-}"
+  user_last=$words
+  user=" $user_first$user_last"
+}
+use_options "${QUOIN_JAVA_OPTS:-}"
+
+# user_sets PREFIX...: succeeds if one of the user's options begins with one of the prefixes.
+user_sets() {
+  for prefix; do
+    case $user in *" $prefix"*) return 0 ;; esac
+  done
+  return 1
+}
+
+user_names_collector() {
+  for collector in Serial Parallel G1 Z Shenandoah Epsilon; do
+    ! user_sets "-XX:+Use${collector}GC " || return 0
+  done
+  return 1
+}
+
+# default OPTION...: adds each to $options, unless the user sets it, or another that decides the same.
+default() {
+  for option; do
+    case $option in
+      -Xms*) user_sets -Xms -XX:InitialHeapSize= -XX:MinHeapSize= -XX:InitialRAMPercentage= ;;
+      -Xmn* | -XX:NewSize=* | -XX:MaxNewSize=*) user_sets -Xmn -XX:NewSize= -XX:MaxNewSize= -XX:NewRatio= ;;
+      -XX:M??HeapFreeRatio=*) user_sets -XX:MinHeapFreeRatio= -XX:MaxHeapFreeRatio= -Xminf -Xmaxf ;;
+      -Xshare:*) user_sets -Xshare: ;;
+      -Xlog:disable) user_sets -Xlog -verbose ;;
+      -XX:[+-]*) user_sets "-XX:+${option#-XX:?} " "-XX:-${option#-XX:?} " ;;
+      -Xlog:* | -XX:CompileCommand=* | --add-opens=* | --enable-native-access=*) false ;; # these add up
+      *) user_sets "${option%%=*}=" ;;
+    esac || options="$options $option"
+  done
+}
+
+# class_cache_option OPTION: adds the option that names the class cache. Its path may hold spaces, which those in $options cannot.
+class_cache_option() {
+  cache_option=$1
+}
+
+# choose_compiler DEFAULT: sets $compiler to quick or optimising, as QUOIN_COMPILER says.
+choose_compiler() {
+  case ${QUOIN_COMPILER:-$1} in
+    quick) compiler=quick && default -XX:TieredStopAtLevel=1 ;;
+    optimising | optimizing) compiler=optimising ;;
+    *) echo "${0##*/}: QUOIN_COMPILER is \"$QUOIN_COMPILER\": give quick or optimising" >&2 && exit 2 ;;
+  esac
+}
+
+# tool_options: for programs other than the server. Most end before the optimising compiler or a concurrent collector helps.
+tool_options() {
+  user_names_collector || default -XX:+UseSerialGC
+  choose_compiler quick
+}
+
+# server_options: for a member or a proxy. Sets $memory.
+server_options() {
+  memory='' heap='' direct=''
+  size_memory "" "$user_first" "$user_last"
+  # These sizes are the user's, if there are any. The options that unlock others must come before ours.
+  options="-Xmx${heap}m -XX:MaxDirectMemorySize=${direct}m -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions"
+  default "-Dquoin.direct-mib=$direct" -XX:MetaspaceSize=64m -XX:+ExitOnOutOfMemoryError
+  collector_options
+  compiler_options
+  # A class cache that no longer fits only makes the start slower, so it needs no warning.
+  default -Xlog:cds=off -Xlog:cds+dynamic=off --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dio.netty.allocator.type=pooled
+  [ "$version" -lt 25 ] || default '-Xlog:aot*=off' -XX:+UseCompactObjectHeaders
+  # Native cryptography pins arrays, which before Java 22 holds up a collection; the default gives up after two retries.
+  [ "$version" -ge 22 ] || [ "$version" = 0 ] || default -XX:GCLockerRetryAllocationCount=100
+  # glibc keeps up to eight arenas for each processor of the machine, whatever the container may use, and each keeps its peak.
+  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+}
+
+collector_options() {
+  if user_names_collector; then
+    default "-Xms$((heap < 64 ? heap : 64))m"
+  elif [ "$memory" -le 768 ] || [ "$heap" -le 384 ] || [ "$(nproc 2>/dev/null)" = 1 ]; then
+    default -XX:+UseSerialGC "-Xmn$((heap < 240 ? heap / 5 : 48))m" "-Xms$((heap < 128 ? heap : 128))m"
+  else
+    default -XX:+UseG1GC -Xmn48m -Xms128m -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=24 \
+      -XX:GCTimeRatio=1 -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 \
+      -XX:G1PeriodicGCInterval=30000 -XX:+ExplicitGCInvokesConcurrent
+    user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true
+  fi
+}
+
+compiler_options() {
+  choose_compiler optimising
+  if [ "$compiler" = quick ]; then
+    default -XX:ReservedCodeCacheSize=128m
+    return
+  fi
+  default -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
+    -XX:Tier4BackEdgeThreshold=1200000 -XX:Tier3DelayOn=0 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000 \
+    -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls \
+    -XX:TypeProfileLevel=0
+  # Without the native provider, only the optimising compiler uses the processor's instructions for AES-GCM.
+  early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
+  default -XX:CompileCommand=quiet "$early.GHASH::*,0.002" "$early.CounterMode::*,0.002"
+}
+
+# start_java CLASS_PATH CLASS [ARGUMENT...]: in place of this process, with the name by which this script was started.
+start_java() {
+  default -XX:-UsePerfData -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false -Dio.netty.machineId=00:00:00:00:00:01 \
+    -Dio.netty.leakDetection.level=disabled
+  # Netty and Felix use sun.misc.Unsafe, and JNA and the cryptography provider load native libraries.
+  [ "$version" -lt 24 ] || default --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+  class_path=$1
+  shift
+  set -f
+  # shellcheck disable=SC2086 # options are words
+  set -- "$java" $options ${cache_option:+"$cache_option"} $own_options -cp "$class_path" "-Dquoin.home=$home" \
+    dev.quoin.launcher.Named "${0##*/}" "$@"
+  # Only bash can set the first word of a command line. With these options it reads no start-up file.
+  if [ -d /proc/self ] && bash=$(command -v bash); then
+    set -- "$bash" --norc -pc 'exec -a "$0" "$@"' "${0##*/}" "$@"
+  fi
+  # A script's background job starts with SIGINT ignored, and then the JVM cannot catch it, whereas a Go program can.
+  # env would take a path with "=" for a variable.
+  case $1 in
+    *=*) ;;
+    *) ! env --default-signal=INT true 2>/dev/null || set -- env --default-signal=INT "$@" ;;
+  esac
+  exec "$@"
+}
+
+# run_tool CLASS [ARGUMENT...]: starts a class of ctl.jar, with the bundles as plain jars.
+run_tool() {
+  tool_options
+  path=$home/lib/launcher.jar:$home/lib/ctl.jar:$home/lib/shell.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar
+  path=$path:$home/lib/client.jar:$home/lib/archiver.jar
+  for jar in "$home"/system/dev/quoin/*/*/*.jar "$home"/system/io/netty/*/*/*.jar \
+    "$home"/system/com/google/*/*/*/*.jar "$home"/system/com/google/code/*/*/*/*.jar \
+    "$home"/system/com/h2database/*/*/*.jar; do
+    path=$path:$jar
+  done
+  # Last, all other bundles: a third party's storage engine and its libraries.
+  others=$(cd "$home/system" && find -L . -name '*.jar' ! -path './dev/quoin/*' ! -path './io/netty/*')
+  # Split at newlines. A here-document would need a temporary file in some shells.
+  separators=$IFS
+  IFS='
+'
+  for jar in $others; do
+    path=$path:$home/system/${jar#./}
+  done
+  IFS=$separators
+  start_java "$path" "$@"
+}

@@ -1,0 +1,154 @@
+package dev.quoin.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options that the scripts give to the JVM, which is a mock that prints them. */
+class JvmOptionsIT {
+    private static final Path BUILT = Path.of(System.getProperty("quoin.home"));
+    private static final List<String> PROGRAMS = List.of(
+            "etcd",
+            "etcdctl",
+            "etcdutl",
+            "etcdhelper",
+            "quoin",
+            "etcd-operator",
+            "etcd-local-cluster",
+            "quoin-distribution");
+    private static final String QUICK = "-XX:TieredStopAtLevel=1";
+
+    @TempDir
+    static Path home;
+
+    /** Only the scripts, so that no class cache is made in the built distribution. */
+    @BeforeAll
+    static void install() throws IOException {
+        Files.createDirectories(home.resolve("system"));
+        for (String part : List.of("bin", "lib")) {
+            Path target = Files.createDirectories(home.resolve(part));
+            try (Stream<Path> files = Files.list(BUILT.resolve(part))) {
+                for (Path file :
+                        files.filter(name -> !name.toString().endsWith(".jar")).toList()) {
+                    Files.copy(file, target.resolve(file.getFileName()));
+                }
+            }
+        }
+        for (String version : List.of("17", "24", "25")) {
+            Path java = Files.createDirectories(home.resolve(version + "/bin")).resolve("java");
+            Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+            Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+            Files.writeString(home.resolve(version + "/release"), "JAVA_VERSION=\"" + version + ".0.2\"\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"QUOIN_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void noProgramContradictsAnOptionOfTheUser(String variable) throws IOException {
+        String given = "-XX:+UseParallelGC -XX:TieredStopAtLevel=3 -XX:+UsePerfData -Dfile.encoding=ASCII";
+        for (String program : PROGRAMS) {
+            boolean own = variable.startsWith("QUOIN");
+            String name = own && program.equals("etcdctl") ? "QUOIN_ETCDCTL_OPTS" : variable;
+            assertThat(options(program, "17", Map.of(name, given)))
+                    .as(program)
+                    .filteredOn(option -> option.matches(".*(Use\\w+GC|TieredStop|UsePerfData|file.encoding).*"))
+                    .isEqualTo(own ? List.of(given.split(" ", -1)) : List.of());
+        }
+    }
+
+    @Test
+    void readsTheOptionFilesThatTheUserNames() throws IOException {
+        Path file = Files.writeString(home.resolve("options"), "# -XX:+UsePerfData\n\"-XX:+UseZGC\"\n");
+        assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "@" + file)))
+                .contains("-XX:-UsePerfData")
+                .noneMatch(option -> option.matches(".*Use\\w+GC"));
+    }
+
+    @Test
+    void theServersSizesFollowTheUsersOptions() throws IOException {
+        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-Xmx48m -XX:MaxDirectMemorySize=1g")))
+                .contains("-Xmx48m", "-Xms48m", "-XX:+UseSerialGC", "-Dquoin.direct-mib=1024");
+        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g", "QUOIN_HEAP", "2g")))
+                .contains("-Xmx2048m");
+        assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "-XX:MaxRAM=4g -XX:MaxRAMPercentage=75.0")))
+                .contains("-Xmx3072m");
+        assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "-Xms20g")))
+                .contains("-Xmx20480m")
+                .noneMatch(option -> option.startsWith("-Xms"));
+    }
+
+    @Test
+    void theServerGetsTheSameCollectorOptionsWithASmallAndALargeMaximum() throws IOException {
+        List<String> small = options("etcd", "17", Map.of("QUOIN_HEAP", "512m"));
+        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "12g")))
+                .filteredOn(option -> !small.contains(option))
+                .containsExactly("-Xmx12288m");
+    }
+
+    @Test
+    void eachVersionOfJavaGetsOnlyOptionsThatItKnows() throws IOException {
+        for (String program : PROGRAMS) {
+            assertThat(options(program, "17", Map.of()))
+                    .noneMatch(option -> option.matches(".*(unsafe-memory|Compact).*"));
+            assertThat(options(program, "24", Map.of()))
+                    .contains("--sun-misc-unsafe-memory-access=allow")
+                    .noneMatch(option -> option.matches(".*(Compact|GCLocker).*"));
+        }
+        assertThat(options("etcd", "25", Map.of())).contains("-XX:+UseCompactObjectHeaders");
+        assertThat(options("etcd", "25", Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseCompactObjectHeaders")))
+                .doesNotContain("-XX:+UseCompactObjectHeaders");
+    }
+
+    @Test
+    void onlyTheServerOptimisesUnlessTheUserChoosesTheCompiler() throws IOException {
+        assertThat(options("etcd", "17", Map.of())).doesNotContain(QUICK).anyMatch(option -> option.contains("Tier4"));
+        assertThat(options("etcdutl", "17", Map.of())).contains(QUICK);
+        assertThat(options("etcd", "17", Map.of("QUOIN_COMPILER", "quick")))
+                .contains(QUICK)
+                .noneMatch(option -> option.contains("Tier4"));
+        for (String program : PROGRAMS) {
+            assertThat(options(program, "17", Map.of("QUOIN_COMPILER", "optimising")))
+                    .doesNotContain(QUICK);
+        }
+        Output refused = run("etcd", "17", Map.of("QUOIN_COMPILER", "c2"));
+        assertThat(refused.status()).isEqualTo(2);
+        assertThat(refused.text()).contains("give quick or optimising");
+    }
+
+    @Test
+    void passesEachArgumentAsItIs() throws IOException {
+        for (String program : PROGRAMS) {
+            assertThat(options(program, "17", Map.of())).endsWith("a *", "", "$0=b");
+        }
+    }
+
+    private static List<String> options(String program, String version, Map<String, String> variables)
+            throws IOException {
+        Output output = run(program, version, variables);
+        assertThat(output.status()).as(output.text()).isZero();
+        return output.text().lines().toList();
+    }
+
+    private static Output run(String program, String version, Map<String, String> variables) throws IOException {
+        ProcessBuilder script =
+                new ProcessBuilder("sh", home.resolve("bin/" + program).toString(), "a *", "", "$0=b");
+        script.environment().keySet().retainAll(List.of("PATH"));
+        script.environment().put("JAVA_HOME", home.resolve(version).toString());
+        script.environment().put("QUOIN_SHARE_CLASSES", "off");
+        script.environment().putAll(variables);
+        return Program.run(script, "");
+    }
+}
