@@ -18,6 +18,12 @@ class ClusterSimulationTest {
 
     private static final int THREADS = 2;
 
+    /** The rarest faults take effect in about one seed of 50, so a hundred seeds may miss one. Then more are run. */
+    private static final long FIRST_EXTRA_SEED = 100;
+
+    private static final long LAST_EXTRA_SEED = 599;
+
+    private long extraSeed = FIRST_EXTRA_SEED;
     private final Iterator<Long> seeds = Seeds.timed(100).iterator();
     private int count;
     private final Queue<AssertionError> failures = new ConcurrentLinkedQueue<>();
@@ -48,11 +54,15 @@ class ClusterSimulationTest {
     }
 
     private synchronized @Nullable Long nextSeed() {
-        if (!seeds.hasNext()) {
-            return null;
+        if (seeds.hasNext()) {
+            count++;
+            return seeds.next();
         }
-        count++;
-        return seeds.next();
+        if (Seeds.given().isEmpty() && !tally.missing().isEmpty() && extraSeed <= LAST_EXTRA_SEED) {
+            count++;
+            return extraSeed++;
+        }
+        return null;
     }
 
     private void run() {
