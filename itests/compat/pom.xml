@@ -18,10 +18,12 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
+    <!-- For embedded members: room for their compiled code, and the allocator that bin/etcd chooses. -->
+    <test.embedded>-XX:ReservedCodeCacheSize=240m -Dio.netty.allocator.type=pooled</test.embedded>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The collector's pauses in the client count for a server's: with so much room for new objects there is one in some ten
          seconds instead of one in each, and none to make the heap larger. -->
-    <test.heap>-Xms1g -Xmx1g -Xmn640m</test.heap>
+    <test.heap>-Xms1g -Xmx2g -Xmn640m ${test.embedded}</test.heap>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
   </properties>
 
@@ -169,10 +171,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- A member lives for seconds here, in which its compiler and collector would cost more than they save. -->
-          <environmentVariables>
-            <QUOIN_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</QUOIN_JAVA_OPTS>
-          </environmentVariables>
           <systemPropertyVariables>
             <full>${full}</full>
             <quoin.home>${quoin.home}</quoin.home>

@@ -18,6 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
+    <!-- With room for embedded members. -->
+    <test.heap>-Xmx1g -XX:ReservedCodeCacheSize=240m -Dio.netty.allocator.type=pooled</test.heap>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
   </properties>
 
@@ -52,19 +54,6 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The commands of bin/quoin, run in the tests' own process. -->
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>shell</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>ctl</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
@@ -73,11 +62,6 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -121,12 +105,6 @@
       <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>archiver</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -134,10 +112,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- A member lives for seconds here, in which its compiler and collector would cost more than they save. -->
-          <environmentVariables>
-            <QUOIN_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</QUOIN_JAVA_OPTS>
-          </environmentVariables>
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
             <full>${full}</full>

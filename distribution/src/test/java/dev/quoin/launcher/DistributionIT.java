@@ -6,6 +6,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Starts;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
@@ -13,7 +14,6 @@ import dev.quoin.launcher.process.DatagramListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,36 +58,6 @@ class DistributionIT {
         }
     }
 
-    @Test
-    void becomesHealthyAndStopsWithStatusZero() throws Exception {
-        String clientUrl = "http://127.0.0.1:" + Ports.free();
-        Process etcd = start(clientUrl);
-        try {
-            assertThat(awaitHealth(etcd, clientUrl)).contains("\"health\":\"true\"");
-            etcd.destroy();
-            assertThat(etcd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(etcd.exitValue()).describedAs(log()).isZero();
-            assertThat(log()).doesNotContain("\"level\":\"error\"", "\"level\":\"fatal\"");
-        } finally {
-            etcd.destroyForcibly().waitFor();
-        }
-    }
-
-    /** As a script's background job. */
-    @Test
-    void stopsOnSigintThatItsParentIgnores() throws Exception {
-        List<String> ignoring = List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"", ETCD);
-        Process etcd = start(ignoring, "http://127.0.0.1:" + Ports.free(), Map.of());
-        try {
-            awaitLog("ready to serve client requests");
-            Program.output("kill", "-INT", etcd.pid());
-            assertThat(etcd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(etcd.exitValue()).describedAs(log()).isZero();
-        } finally {
-            etcd.destroyForcibly().waitFor();
-        }
-    }
-
     /** A bundle on the class path cannot see a library that is not. */
     @Test
     void sharesEveryBundleButScr() throws IOException {
@@ -126,24 +96,6 @@ class DistributionIT {
     }
 
     @Test
-    void tellsTheServiceManagerThatItServes() throws Exception {
-        String clientUrl = "http://127.0.0.1:" + Ports.free();
-        String name = directory.resolve("notify").toString();
-        try (DatagramListener manager = new DatagramListener(name, PATIENCE.toSeconds())) {
-            Process etcd = start(clientUrl, Map.of("NOTIFY_SOCKET", name));
-            try {
-                assertThat(manager.receive()).isEqualTo("READY=1");
-                assertThat(URI.create(clientUrl + "/health").toURL().openStream())
-                        .asString(StandardCharsets.UTF_8)
-                        .contains("\"health\":\"true\"");
-                assertThat(log()).containsSubsequence("serving client traffic", "ready to serve client requests");
-            } finally {
-                etcd.destroyForcibly().waitFor();
-            }
-        }
-    }
-
-    @Test
     void endsWithStatusOneWhenThePortIsTaken() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Process etcd = start("http://127.0.0.1:" + taken.getLocalPort());
@@ -159,65 +111,58 @@ class DistributionIT {
         }
     }
 
+    /**
+     * One start in the least favourable setting: by a link to an archive unpacked under a name with a space, under the C locale, with
+     * no temporary directory but the data directory, and as a script's background job, whose parent ignores SIGINT.
+     */
     @Test
-    void keepsNamesThatAreNotAsciiUnderTheCLocale() throws Exception {
-        String clientUrl = "http://127.0.0.1:" + Ports.free();
-        // By the shell, so that the bytes do not depend on this JVM's locale.
-        List<String> shell = List.of("sh", "-c", "exec \"$@\" --name \"$(printf 'k\\303\\274che')\"", "sh", ETCD);
-        Process etcd = start(shell, clientUrl, Map.of("LC_ALL", "C", "LANG", "C"));
-        try {
-            assertThat(awaitHealth(etcd, clientUrl)).contains("\"health\":\"true\"");
-            assertThat(log()).contains("\"name\":\"küche\"");
-        } finally {
-            etcd.destroyForcibly().waitFor();
-        }
-    }
-
-    @Test
-    void needsNoTemporaryDirectoryButItsDataDirectory() throws Exception {
+    void theArchiveServesTellsTheServiceManagerAndStopsWithStatusZero() throws Exception {
+        Path link = Files.createSymbolicLink(
+                directory.resolve("etcd"), unpack("my programs").resolve("bin/etcd"));
+        // The name comes from the shell, so that its bytes do not depend on this JVM's locale.
+        String script = "trap '' INT; exec \"$0\" \"$@\" --name \"$(printf 'k\\303\\274che')\"";
         String clientUrl = "http://127.0.0.1:" + Ports.free();
         String unusable = Files.createFile(directory.resolve("file")).toString();
         String socket = directory.resolve("notify").toString();
+        Map<String, String> variables = Map.of(
+                "LC_ALL",
+                "C",
+                "LANG",
+                "C",
+                "TMPDIR",
+                unusable,
+                "QUOIN_JAVA_OPTS",
+                "-Djava.io.tmpdir=" + unusable,
+                "NOTIFY_SOCKET",
+                socket);
         try (DatagramListener manager = new DatagramListener(socket, PATIENCE.toSeconds())) {
-            Process etcd = start(
-                    clientUrl,
-                    Map.of(
-                            "TMPDIR",
-                            unusable,
-                            "QUOIN_JAVA_OPTS",
-                            "-Djava.io.tmpdir=" + unusable,
-                            "NOTIFY_SOCKET",
-                            socket));
+            Process etcd = start(List.of("sh", "-c", script, link.toString()), clientUrl, variables);
             try {
                 assertThat(manager.receive()).describedAs(log()).isEqualTo("READY=1");
+                assertThat(Http.get(clientUrl + "/health")).contains("\"health\":\"true\"");
+                assertThat(log())
+                        .contains("\"name\":\"küche\"")
+                        .containsSubsequence("serving client traffic", "ready to serve client requests");
+                Program.output("kill", "-INT", etcd.pid());
+                assertThat(etcd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(etcd.exitValue()).describedAs(log()).isZero();
             } finally {
-                etcd.destroy();
-                etcd.waitFor();
+                etcd.destroyForcibly().waitFor();
             }
         }
+        assertThat(log()).doesNotContain("\"level\":\"error\"", "\"level\":\"fatal\"");
         assertThat(directory.resolve("data")).isDirectoryNotContaining("glob:**/quoin-cache-*");
     }
 
-    @Test
-    void theArchiveServesWhereverItIsUnpacked() throws Exception {
-        Path place = Files.createDirectories(directory.resolve("my programs"));
+    private Path unpack(String name) throws IOException {
+        Path place = Files.createDirectories(directory.resolve(name));
         try (Stream<Path> files = Files.list(HOME.getParent())) {
             Path archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
                     .findFirst()
                     .orElseThrow();
-            Process tar = new ProcessBuilder("tar", "-xzf", archive.toString(), "--strip-components=1")
-                    .directory(place.toFile())
-                    .start();
-            assertThat(tar.waitFor()).isZero();
+            Program.output("tar", "-xzf", archive, "--strip-components=1", "-C", place);
         }
-        Path link = Files.createSymbolicLink(directory.resolve("etcd"), place.resolve("bin/etcd"));
-        String clientUrl = "http://127.0.0.1:" + Ports.free();
-        Process etcd = start(List.of(link.toString()), clientUrl, Map.of());
-        try {
-            assertThat(awaitHealth(etcd, clientUrl)).contains("\"health\":\"true\"");
-        } finally {
-            etcd.destroyForcibly().waitFor();
-        }
+        return place;
     }
 
     private Process start(String clientUrl) throws IOException {
@@ -241,17 +186,7 @@ class DistributionIT {
                 .redirectOutput(directory.resolve("log").toFile());
         builder.command().addAll(0, program);
         builder.environment().putAll(variables);
-        return builder.start();
-    }
-
-    private String awaitHealth(Process etcd, String url) throws Exception {
-        return Await.that("a healthy member")
-                .until(
-                        () -> {
-                            assertThat(etcd.isAlive()).describedAs(log()).isTrue();
-                            return Http.tryGet(url + "/health").orElse("");
-                        },
-                        page -> page.contains("\"true\""));
+        return Starts.counted(builder).start();
     }
 
     /** The line is written after what it tells of. */

@@ -2,6 +2,7 @@ package dev.quoin.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.itests.support.Starts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -49,7 +50,7 @@ final class Programs {
         environment.put(
                 "QUOIN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.home=" + environment.get("HOME"));
         environment.putAll(variables);
-        return builder;
+        return Starts.counted(builder);
     }
 
     static Path log(String name) {

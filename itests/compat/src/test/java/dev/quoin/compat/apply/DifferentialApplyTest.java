@@ -69,7 +69,10 @@ class DifferentialApplyTest {
         Path quoinData = directory.resolve("quoin-" + count);
         log.write(etcdData, count);
         log.write(quoinData, count);
-        try (Server quoin = Server.launch(Server.Kind.QUOIN, log.release(), quoinData, Map.of(), "--bcrypt-cost=4");
+        try (Server quoin = Server.of(Server.Kind.QUOIN, quoinData)
+                        .embedded()
+                        .at(log.release())
+                        .launch("--bcrypt-cost=4");
                 Server etcd = Server.launch(Server.Kind.ETCD, log.release(), etcdData, Map.of(), "--bcrypt-cost=4")) {
             int index = log.written(count);
             return new Pair(count, state(etcd, index, directory), state(quoin, index, directory));

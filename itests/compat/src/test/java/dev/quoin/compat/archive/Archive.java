@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,8 @@ record Archive(Path directory) {
     }
 
     Output run(String name, String... options) throws IOException {
-        ProcessBuilder command = command(name, "--from=" + directory);
-        command.command().addAll(List.of(options));
-        return Program.run(command, "");
+        return Tools.quoin(Stream.concat(Stream.of("archive", name, "--from=" + directory), Stream.of(options))
+                .toArray(String[]::new));
     }
 
     Output runWithHeap(String heap, String... words) throws IOException {

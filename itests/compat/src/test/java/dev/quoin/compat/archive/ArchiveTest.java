@@ -10,10 +10,12 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
+import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
@@ -57,11 +59,7 @@ class ArchiveTest {
     @MethodSource("seeds")
     void exportEqualsWhatTheClusterHeld(long seed) throws Exception {
         Archive archive = new Archive(directory.resolve("archive"));
-        try (Cluster cluster = Cluster.start(
-                        directory,
-                        Collections.nCopies(3, Server.Kind.QUOIN),
-                        "--snapshot-count=50",
-                        "--bcrypt-cost=4");
+        try (Cluster cluster = start();
                 Client client = Client.builder()
                         .endpoints(cluster.endpoints().split(",", -1))
                         .credentials("root", RandomWrites.PASSWORD)
@@ -90,6 +88,17 @@ class ArchiveTest {
         assertEtcdRestores(export);
     }
 
+    /** The first member is a process, so that it can be killed. */
+    private Cluster start() throws IOException {
+        Cluster cluster = Cluster.of(
+                directory,
+                Collections.nCopies(3, Server.Kind.QUOIN),
+                member -> member.at(Release.INSTALLED).flags("--snapshot-count=50", "--bcrypt-cost=4"));
+        cluster.member(1).embedded();
+        cluster.member(2).embedded();
+        return cluster.start();
+    }
+
     private void write(Cluster cluster, Client client, Archive archive, Random random) throws Exception {
         RandomWrites writes = new RandomWrites(client, random);
         Program archiver = archive.start(cluster.endpoints(), ROOT);
@@ -99,7 +108,7 @@ class ArchiveTest {
             long revision = 1;
             for (int round = 0; round < 6; round++) {
                 revision = writeAndSave(writes, client, reader(cluster), random, revision);
-                Server killed = round % 3 == 1 ? leader(cluster, client) : null;
+                Server killed = round % 3 == 1 ? makeFirstLeader(cluster, client) : null;
                 if (killed != null) {
                     killed.kill();
                 } else if (round % 3 == 2) {
@@ -107,7 +116,8 @@ class ArchiveTest {
                 }
                 revision = writeAndSave(writes, client, reader(cluster), random, revision);
                 if (killed != null) {
-                    killed.start();
+                    // It is not killed after round 4.
+                    (round == 4 ? killed.embedded() : killed).start();
                 } else if (!archiver.isAlive()) {
                     archiver =
                             archive.start(cluster.endpoints(), ROOT, "--base-interval=" + (round == 2 ? "5s" : "1h"));
@@ -122,16 +132,29 @@ class ArchiveTest {
         }
     }
 
-    private static Server leader(Cluster cluster, Client client) {
-        for (Server member : cluster.members()) {
-            StatusResponse status = client.forEndpoint(member.endpoint())
-                    .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                    .join();
-            if (status.getLeader() == status.getHeader().getMemberId()) {
-                return member;
+    private static Server makeFirstLeader(Cluster cluster, Client client) {
+        Server first = cluster.member(0);
+        Await.until("the first member to lead", () -> {
+            StatusResponse status = maintenance(client, first).status(StatusRequest.getDefaultInstance());
+            long id = status.getHeader().getMemberId();
+            if (status.getLeader() == id) {
+                return true;
             }
-        }
-        return cluster.member(0);
+            for (Server member : cluster.members()) {
+                MaintenanceGrpc.MaintenanceBlockingStub other = maintenance(client, member);
+                if (other.status(StatusRequest.getDefaultInstance()).getHeader().getMemberId() == status.getLeader()) {
+                    other.moveLeader(
+                            MoveLeaderRequest.newBuilder().setTargetID(id).build());
+                }
+            }
+            return false;
+        });
+        return first;
+    }
+
+    private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(Client client, Server member) {
+        return MaintenanceGrpc.newBlockingStub(
+                client.forEndpoint(member.endpoint()).channel());
     }
 
     private static String reader(Cluster cluster) {

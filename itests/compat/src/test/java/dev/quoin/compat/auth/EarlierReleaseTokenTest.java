@@ -37,7 +37,8 @@ class EarlierReleaseTokenTest {
             exchange.close();
         });
         other.start();
-        try (Server server = Server.start(Server.Kind.QUOIN, Release.named("3.5"), directory, "--bcrypt-cost=4");
+        try (Server server =
+                        Server.startEmbedded(Server.Kind.QUOIN, Release.named("3.5"), directory, "--bcrypt-cost=4");
                 Rpcs rpcs = new Rpcs(server)) {
             String url = "http://127.0.0.1:" + other.getAddress().getPort();
             rpcs.call("", "Cluster/MemberAdd", "peerURLs: '" + url + "' isLearner: true");

@@ -34,7 +34,9 @@ class MixedClusterTest {
         try (Cluster cluster = Cluster.of(
                                 directory,
                                 List.of(Kind.ETCD, Kind.QUOIN),
-                                member -> member.at(release).flags("--bcrypt-cost=4", "--election-timeout=2000"))
+                                member -> member.embedded()
+                                        .at(release)
+                                        .flags("--bcrypt-cost=4", "--election-timeout=2000"))
                         .start();
                 Rpcs etcd = new Rpcs(cluster.member(0));
                 Rpcs quoin = new Rpcs(cluster.member(1))) {
@@ -73,7 +75,9 @@ class MixedClusterTest {
         try (Cluster cluster = Cluster.of(
                                 directory,
                                 List.of(Kind.ETCD, Kind.QUOIN),
-                                member -> member.at(release).flags("--bcrypt-cost=4", "--election-timeout=2000", jwt))
+                                member -> member.embedded()
+                                        .at(release)
+                                        .flags("--bcrypt-cost=4", "--election-timeout=2000", jwt))
                         .start();
                 Rpcs etcd = new Rpcs(cluster.member(0));
                 Rpcs quoin = new Rpcs(cluster.member(1))) {
@@ -99,7 +103,8 @@ class MixedClusterTest {
     @Test
     void aPasswordIsSetBeforeAllMembersOfANewClusterHaveStarted() throws IOException {
         List<Kind> kinds = List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD);
-        try (Cluster cluster = Cluster.of(directory, kinds, member -> member.flags("--bcrypt-cost=4"))) {
+        try (Cluster cluster =
+                Cluster.of(directory, kinds, member -> member.embedded().flags("--bcrypt-cost=4"))) {
             Server first = cluster.member(0).at(Release.named("3.5")).launch();
             cluster.member(1).at(Release.named("3.5")).launch();
             first.awaitAnswer("/version", "\"etcdcluster\":\"3.0.0\"");

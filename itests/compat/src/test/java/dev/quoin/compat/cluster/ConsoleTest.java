@@ -4,15 +4,13 @@ import static dev.quoin.compat.cluster.Browser.ENTER;
 import static dev.quoin.compat.cluster.Browser.patiently;
 import static dev.quoin.compat.cluster.ConsoleData.base64;
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
-import dev.quoin.itests.support.SharedServers;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -51,20 +49,19 @@ class ConsoleTest {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = Cluster.start(
+        cluster = Cluster.of(
                 directory,
                 List.of(QUOIN, QUOIN, QUOIN),
-                "--enable-console",
-                "--enable-v2",
-                "--bcrypt-cost=4",
-                "--auth-token-ttl=3600");
+                each -> each.at(Release.INSTALLED)
+                        .flags("--enable-console", "--enable-v2", "--bcrypt-cost=4", "--auth-token-ttl=3600"));
+        // The browser's member is a process and a follower.
+        member = cluster.member(0);
+        cluster.member(1).embedded();
+        cluster.member(2).embedded();
+        cluster.start().moveLeaderTo(cluster.member(1));
         browser = new Browser(directory);
         browser.emulate(1100, 620, "light");
-        Server leader = cluster.leader();
-        member = cluster.members().stream()
-                .filter(each -> !each.equals(leader))
-                .findFirst()
-                .orElseThrow();
+
         cluster.awaitClientUrls(member);
         switchWithoutAuth = send("POST", "/console/api/backend?name=mvstore", "");
         data = new ConsoleData(member);
@@ -336,12 +333,7 @@ class ConsoleTest {
     @Test
     void stopsAndStartsWhileTheMemberServes() throws Exception {
         for (String verb : List.of("stop", "start")) {
-            String quoin = Distribution.program("quoin").toString();
-            Process command = new ProcessBuilder(quoin, "--data-dir=" + member.data(), "bundle", verb, "console")
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(command.getInputStream().readAllBytes(), ISO_8859_1);
-            assertThat(command.waitFor()).as(output).isZero();
+            member.quoin("bundle", verb, "console");
             assertThat(status("GET", "") == 200).as("served after %s", verb).isEqualTo(verb.equals("start"));
             assertThat(data.get("/private/key")).isEqualTo("hidden");
         }
@@ -349,13 +341,10 @@ class ConsoleTest {
 
     @Test
     void isOffByDefault() throws Exception {
-        Server plain = SharedServers.quoin();
-        HttpRequest request = HttpRequest.newBuilder(URI.create(plain.endpoint() + "/console/"))
-                .build();
-        assertThat(Http.CLIENT
-                        .send(request, HttpResponse.BodyHandlers.ofString())
-                        .statusCode())
-                .isEqualTo(404);
+        try (Server plain = Server.startEmbedded(QUOIN, directory.resolve("plain"))) {
+            assertThat(Http.send("GET", plain.endpoint() + "/console/", "").statusCode())
+                    .isEqualTo(404);
+        }
     }
 
     @Test
@@ -407,10 +396,10 @@ class ConsoleTest {
         List<Server> others =
                 cluster.members().stream().filter(each -> !each.equals(member)).toList();
         Server first = others.get(others.get(1).name().equals(name) ? 1 : 0);
-        first.kill();
+        first.stop();
         browser.awaitText("#health", first.name() + " is unreachable.");
         browser.awaitText("#members", "leader");
-        others.get(1 - others.indexOf(first)).kill();
+        others.get(1 - others.indexOf(first)).stop();
         browser.awaitText("#health", "The cluster has no leader.", "Start the missing members.");
         browser.screenshot("no-leader");
         member.kill();

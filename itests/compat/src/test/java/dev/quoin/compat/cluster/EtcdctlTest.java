@@ -7,6 +7,8 @@ import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Commands;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
@@ -49,8 +51,13 @@ class EtcdctlTest {
     @BeforeAll
     void startBoth() throws IOException {
         for (Kind kind : Kind.values()) {
-            Cluster cluster =
-                    Cluster.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind, kind, kind));
+            Cluster cluster = Cluster.of(
+                            Files.createTempDirectory(directory, kind.toString()),
+                            List.of(kind, kind, kind),
+                            member -> member.embedded()
+                                    .at(Release.INSTALLED)
+                                    .flags("--strict-reconfig-check=" + Seeds.full()))
+                    .start();
             clusters.put(kind, cluster);
             placeholders.put(kind, new Placeholders(cluster));
             for (Server member : cluster.members()) {

@@ -6,6 +6,7 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.RollingUpgrade;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
@@ -43,12 +44,12 @@ class OtherReleasesTest {
     private Path directory;
 
     private interface Scenario {
-        void run(ReleaseCluster cluster) throws IOException, InterruptedException;
+        void run(RollingUpgrade cluster) throws IOException, InterruptedException;
     }
 
     @Test
     void aMemberRestartsAtTheLowerLevelOnlyAfterADowngradeIsEnabled() throws IOException {
-        try (ReleaseCluster cluster = new ReleaseCluster(directory)) {
+        try (RollingUpgrade cluster = new RollingUpgrade(directory)) {
             Server member = cluster.bootstrap(V3_7, List.of(Kind.QUOIN), "--downgrade-check-time=100ms")
                     .get(0);
             cluster.verify();
@@ -96,7 +97,7 @@ class OtherReleasesTest {
     private DynamicTest test(String name, Scenario scenario) {
         return DynamicTest.dynamicTest(name, () -> {
             Path own = Files.createDirectory(directory.resolve(name.replace(' ', '-')));
-            try (ReleaseCluster cluster = new ReleaseCluster(own)) {
+            try (RollingUpgrade cluster = new RollingUpgrade(own)) {
                 scenario.run(cluster);
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(name + ": " + e.getMessage(), e);
@@ -105,7 +106,7 @@ class OtherReleasesTest {
     }
 
     /** Quoin starts first, so that it publishes itself while the cluster version is undecided. */
-    private static void bootstrapTogether(ReleaseCluster cluster, Release release) throws IOException {
+    private static void bootstrapTogether(RollingUpgrade cluster, Release release) throws IOException {
         for (Server member : cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD))) {
             cluster.lead(member);
             cluster.verify();
@@ -113,7 +114,7 @@ class OtherReleasesTest {
     }
 
     /** The other kind joins, from a snapshot where the release has a flag for that; then they swap directories. */
-    private static void join(ReleaseCluster cluster, Release release, Kind kind) throws IOException {
+    private static void join(RollingUpgrade cluster, Release release, Kind kind) throws IOException {
         Kind other = kind == Kind.ETCD ? Kind.QUOIN : Kind.ETCD;
         String[] flags =
                 switch (release.minor()) {
@@ -132,7 +133,7 @@ class OtherReleasesTest {
         cluster.restart(second, kind, release);
     }
 
-    private static void downgrade(ReleaseCluster cluster, Release release, Kind leader) throws IOException {
+    private static void downgrade(RollingUpgrade cluster, Release release, Kind leader) throws IOException {
         List<Server> members = cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD));
         cluster.lead(members.get(leader == Kind.QUOIN ? 0 : 1));
         cluster.verify();
@@ -144,7 +145,7 @@ class OtherReleasesTest {
     }
 
     /** The procedure of {@code upgrades.md}. */
-    private static void downgrade(ReleaseCluster cluster, List<Server> members, Release target) throws IOException {
+    private static void downgrade(RollingUpgrade cluster, List<Server> members, Release target) throws IOException {
         Server first = members.get(0);
         DowngradeRequest enable = DowngradeRequest.newBuilder()
                 .setAction(DowngradeAction.ENABLE)
@@ -179,7 +180,7 @@ class OtherReleasesTest {
                 .contains(value);
     }
 
-    private static void downgradeTo34(ReleaseCluster cluster) throws IOException {
+    private static void downgradeTo34(RollingUpgrade cluster) throws IOException {
         List<Server> members = cluster.bootstrap(V3_5, List.of(Kind.QUOIN, Kind.QUOIN));
         cluster.verify();
         downgrade(cluster, members, V3_4);
@@ -188,7 +189,7 @@ class OtherReleasesTest {
     }
 
     /** The log of a cluster that began at 3.5 holds v2 entries, which etcd 3.7 must never see. */
-    private static void raiseTo37(ReleaseCluster cluster) throws IOException {
+    private static void raiseTo37(RollingUpgrade cluster) throws IOException {
         Server member = cluster.bootstrap(V3_5, List.of(Kind.QUOIN)).get(0);
         for (Release release : List.of(V3_6, V3_7)) {
             cluster.restart(member, Kind.QUOIN, release);
@@ -198,7 +199,7 @@ class OtherReleasesTest {
         cluster.restart(member, Kind.ETCD, V3_7);
     }
 
-    private static void raiseFrom33(ReleaseCluster cluster) throws IOException {
+    private static void raiseFrom33(RollingUpgrade cluster) throws IOException {
         Server first = cluster.bootstrap(V3_3, List.of(Kind.ETCD)).get(0);
         cluster.await("a v2 write", () -> putV2(first, "pear", "green"));
         Server second = cluster.join(Kind.QUOIN, V3_3);
@@ -222,7 +223,7 @@ class OtherReleasesTest {
         }
     }
 
-    private static void snapshot(ReleaseCluster cluster, Release release) throws IOException, InterruptedException {
+    private static void snapshot(RollingUpgrade cluster, Release release) throws IOException, InterruptedException {
         Server member = cluster.bootstrap(release, List.of(Kind.QUOIN)).get(0);
         cluster.verify();
         String file = member.data() + ".db";

@@ -16,7 +16,7 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts with the JVM options and the shared classes that are shipped, where the member is faster than the endpoint. */
+/** Starts whose classes are in the archive or loaded already, so that the member is faster than the endpoint. */
 final class StartOrderTest {
     private static final String PUBLISHED = "published local member";
     private static final String CAPABILITIES = "enabled capabilities";
@@ -35,7 +35,7 @@ final class StartOrderTest {
                 "--peer-client-cert-auth");
         String first = "https://127.0.0.1:" + Ports.free();
         String second = "https://127.0.0.1:" + Ports.free();
-        try (Server initial = launch("a", first, tls)) {
+        try (Server initial = member("a", first, tls).embedded().launch()) {
             awaitReadyLines(initial);
             assertThat(initial.etcdctl("--command-timeout=60s", "put", "k", "v").status())
                     .isZero();
@@ -44,25 +44,26 @@ final class StartOrderTest {
                             .status())
                     .isZero();
             String cluster = "--initial-cluster=a=" + first + ",b=" + second;
-            // The second start is from the data directory.
-            for (int start = 0; start < 2; start++) {
-                try (Server joiner = launch("b", second, tls, cluster, "--initial-cluster-state=existing")) {
-                    awaitReadyLines(joiner);
-                    assertThat(joiner.log()).doesNotContain("peer TLS is not available");
-                    assertThat(joiner.stop()).isIn(0, 143);
-                }
+            try (Server joiner = member("b", second, tls).flags(cluster, "--initial-cluster-state=existing")) {
+                startAndStop(joiner);
+                // The second start is from the data directory.
+                startAndStop(joiner.embedded());
             }
         }
     }
 
-    private Server launch(String name, String peerUrl, List<String> tls, String... more) throws IOException {
+    private static void startAndStop(Server joiner) throws IOException {
+        awaitReadyLines(joiner.launch());
+        assertThat(joiner.log()).doesNotContain("peer TLS is not available");
+        assertThat(joiner.stop()).isIn(0, 143);
+    }
+
+    private Server member(String name, String peerUrl, List<String> tls) {
         return Server.of(Kind.QUOIN, directory.resolve(name))
                 .at(Release.INSTALLED)
                 .named(name)
                 .peerUrl(peerUrl)
-                .variables(Server.asInstalled("400m"))
-                .flags(tls.toArray(String[]::new))
-                .launch(more);
+                .flags(tls.toArray(String[]::new));
     }
 
     private static void awaitReadyLines(Server server) throws IOException {

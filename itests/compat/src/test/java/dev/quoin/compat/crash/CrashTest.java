@@ -60,7 +60,8 @@ class CrashTest {
         }
         WatchDiary diary = new WatchDiary();
         for (int kill = 0; kill < KILLS_PER_RUN; kill++) {
-            if (random.nextInt(4) == 0) {
+            // The default run has a fixed number of starts.
+            if (Seeds.full() ? random.nextInt(4) == 0 : kill == 1 && !inMemory) {
                 killWhileItStarts(data, random, options);
             }
             try (Server server = Server.start(Server.Kind.QUOIN, data, options);
@@ -74,7 +75,7 @@ class CrashTest {
             Damage damage = possible.get(random.nextInt(possible.size()));
             damage.befall(data, random);
         }
-        try (Server server = Server.start(Server.Kind.QUOIN, data, options);
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, data, options);
                 Client client = new Client(server)) {
             check(client, writers);
             diary.follow(client);

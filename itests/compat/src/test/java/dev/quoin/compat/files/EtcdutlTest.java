@@ -41,7 +41,7 @@ class EtcdutlTest {
         Path data = directory.resolve("data");
         Path backup = directory.resolve("backup");
         String backend = "--storage-backend=" + engine;
-        try (Server quoin = Server.start(Server.Kind.QUOIN, data, backend, "--snapshot-count=5")) {
+        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, data, backend, "--snapshot-count=5")) {
             for (int i = 0; i < 12; i++) {
                 assertThat(quoin.etcdctl("put", "key", "value-" + i).status()).isZero();
             }
@@ -51,7 +51,7 @@ class EtcdutlTest {
         done("defrag", "--data-dir=" + data);
         done("backup", "--data-dir=" + data, "--backup-dir=" + backup);
         assertThat(done("hashkv", data + "/member/snap/db")).endsWith(done("hashkv", backup.toString()));
-        try (Server quoin = Server.start(Server.Kind.QUOIN, backup, backend, "--force-new-cluster")) {
+        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, backup, backend, "--force-new-cluster")) {
             assertThat(quoin.etcdctl("get", "key").text()).isEqualTo("key\nvalue-11\n");
             assertThat(quoin.etcdctl("member", "list").text().lines()).hasSize(1);
         }
@@ -126,7 +126,7 @@ class EtcdutlTest {
         }
         Etcdctl.print("migrate", "--data-dir=" + data);
         for (int start = 0; start < 2; start++) {
-            try (Server quoin = Server.start(Server.Kind.QUOIN, data, "--storage-backend=memory")) {
+            try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, data, "--storage-backend=memory")) {
                 assertThat(quoin.etcdctl("get", "/k").text()).isEqualTo("/k\nv\n");
             }
         }
@@ -151,7 +151,7 @@ class EtcdutlTest {
                 "--data-dir=" + restored,
                 "--bump-revision=1000000000",
                 "--mark-compacted");
-        try (Server quoin = Server.start(Server.Kind.QUOIN, restored)) {
+        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, restored)) {
             String[] root = {"--user=root:secret", "--dial-timeout=60s", "--command-timeout=60s"};
             assertThat(quoin.etcdctl(root[0], root[1], root[2], "get", "", "--prefix", "-w", "fields")
                             .text())

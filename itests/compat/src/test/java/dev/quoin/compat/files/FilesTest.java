@@ -107,7 +107,7 @@ class FilesTest {
     private State restoreSnapshotOf(Server.Kind kind) throws IOException {
         Path file = directory.resolve("snapshot");
         State before;
-        try (Server server = Server.start(kind, written);
+        try (Server server = Server.startEmbedded(kind, written);
                 Client client = new Client(server)) {
             Workload.write(client);
             before = State.above(server, 0);
@@ -135,7 +135,7 @@ class FilesTest {
     }
 
     private State writeWith(Server.Kind kind, String... options) throws IOException {
-        try (Server server = Server.start(kind, written, options);
+        try (Server server = Server.startEmbedded(kind, written, options);
                 Client client = new Client(server)) {
             Workload.write(client);
             State state = State.above(server, 0);
@@ -145,7 +145,7 @@ class FilesTest {
     }
 
     private State goOnWith(Server.Kind kind, String... options) throws IOException {
-        try (Server server = Server.start(kind, taken, options)) {
+        try (Server server = Server.startEmbedded(kind, taken, options)) {
             State state = State.above(server, 0);
             server.stop();
             return state;

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +28,7 @@ class ReleasedDataTest {
     @CsvFileSource(resources = "/released/expected.txt", delimiter = ' ')
     void opensADirectoryOfFormat1(String engine, long hash, int keys, String lease) throws Exception {
         run("tar", "-xzf", RELEASED.resolve("data-" + engine + ".tar.gz").toString());
-        try (Server member = start(Distribution.program("etcd"), Map.of())) {
+        try (Server member = member().embedded().start()) {
             assertThat(member.print("endpoint", "hashkv")).contains(", " + hash);
             assertThat(member.print("get", "", "--prefix", "--keys-only", "-w", "json"))
                     .contains("\"count\":" + keys + "}");
@@ -44,7 +42,7 @@ class ReleasedDataTest {
     void opensADirectoryOfFormat2(String engine, long hash) throws Exception {
         String root = "--user=root:plum";
         run("tar", "-xzf", RELEASED.resolve("format2-" + engine + ".tar.gz").toString());
-        try (Server member = start(Distribution.program("etcd"), Map.of("ETCD_ENABLE_V2", "true"))) {
+        try (Server member = member().embedded().flags("--enable-v2").start()) {
             assertThat(member.print(root, "endpoint", "hashkv")).contains(", " + hash);
             assertThat(member.print(root, "get", "/large", "--print-value-only").length())
                     .isGreaterThan(8_000_000);
@@ -59,7 +57,7 @@ class ReleasedDataTest {
     void replacesTheMarkerFilesOfFormat2ByTheStateFile() throws Exception {
         String root = "--user=root:plum";
         run("tar", "-xzf", RELEASED.resolve("format2-upgraded.tar.gz").toString());
-        try (Server member = start(Distribution.program("etcd"), Map.of())) {
+        try (Server member = member().embedded().start()) {
             assertThat(member.print(root, "endpoint", "hashkv")).contains(", 383490250");
             assertThat(member.print(root, "put", "new", "value")).isEqualTo("OK\n");
         }
@@ -77,18 +75,16 @@ class ReleasedDataTest {
                     .orElseThrow();
             Files.copy(RELEASED.resolve("backend.memory.jar"), jar, StandardCopyOption.REPLACE_EXISTING);
         }
-        try (Server member =
-                start(directory.resolve("home/bin/etcd"), Map.of("QUOIN_FEATURES", "api-v3,storage-memory"))) {
+        try (Server member = member().program(directory.resolve("home/bin/etcd"))
+                .variable("QUOIN_FEATURES", "api-v3,storage-memory")
+                .start()) {
             assertThat(member.print("put", "a", "b")).isEqualTo("OK\n");
             assertThat(member.print("get", "a")).isEqualTo("a\nb\n");
         }
     }
 
-    private Server start(Path program, Map<String, String> variables) throws IOException {
-        return Server.of(Server.Kind.QUOIN, directory.resolve("m"))
-                .program(program)
-                .variables(variables)
-                .start();
+    private Server member() {
+        return Server.of(Server.Kind.QUOIN, directory.resolve("m"));
     }
 
     private void run(String... command) throws Exception {

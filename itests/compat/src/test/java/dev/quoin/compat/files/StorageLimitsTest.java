@@ -36,7 +36,7 @@ class StorageLimitsTest {
     @Test
     void compactDefragAndDisarmEndNoSpaceWithoutAPause() throws Exception {
         String[] flags = {"--quota-backend-bytes=" + 16 * MIB, "--experimental-compaction-batch-limit=1"};
-        try (Server server = Server.start(Server.Kind.QUOIN, directory.resolve("data"), flags);
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"), flags);
                 Client client = new Client(server)) {
             ByteString value = random(MIB / 2);
             assertThatThrownBy(() -> {
@@ -98,7 +98,7 @@ class StorageLimitsTest {
             assertThat(metric(server, "quoin_backend_disk_bytes")).isGreaterThan(before.getDbSize());
             server.process().destroyForcibly().waitFor();
         }
-        try (Server server = Server.start(Server.Kind.QUOIN, data, quota);
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, data, quota);
                 Client client = new Client(server)) {
             StatusResponse after = client.maintenance().status(StatusRequest.getDefaultInstance());
             assertThat(after.getDbSize()).isEqualTo(before.getDbSize());
@@ -150,7 +150,7 @@ class StorageLimitsTest {
     void aSecondMemberOnTheSameDirectoryIsRefusedAndChangesNothing() throws Exception {
         Path data = directory.resolve("data");
         Path alias = Files.createSymbolicLink(directory.resolve("alias"), Files.createDirectory(data));
-        try (Server first = Server.start(Server.Kind.QUOIN, data)) {
+        try (Server first = Server.startEmbedded(Server.Kind.QUOIN, data)) {
             String marker = Files.readString(data.resolve("member/snap/backend/active"));
             try (Server second = Server.launch(Server.Kind.QUOIN, alias, Map.of())) {
                 assertThat(second.process().waitFor(60, TimeUnit.SECONDS)).isTrue();

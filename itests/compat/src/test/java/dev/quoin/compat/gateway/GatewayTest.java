@@ -42,7 +42,7 @@ class GatewayTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
 
-        server = Server.start(Server.Kind.QUOIN, directory.resolve("data"));
+        server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"));
         web = new GatewayClient(server.endpoint());
     }
 

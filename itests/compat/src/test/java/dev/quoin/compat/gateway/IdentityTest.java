@@ -8,13 +8,13 @@ import dev.quoin.compat.Authority;
 import dev.quoin.compat.proxy.CommandLines;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Map;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.AfterAll;
@@ -49,18 +49,19 @@ class IdentityTest {
         aliceCertificate = authority.issue("alice", loopback);
         secureEndpoint = "https://127.0.0.1:" + Ports.free();
         String plain = "http://127.0.0.1:" + Ports.free();
-        server = Server.launch(
-                Server.Kind.QUOIN,
-                directory.resolve("data"),
-                Map.of(),
-                "--listen-client-urls=" + plain + "," + secureEndpoint,
-                "--advertise-client-urls=" + secureEndpoint,
-                "--cert-file=" + own.certificate(),
-                "--key-file=" + own.key(),
-                "--trusted-ca-file=" + authority.certificate(),
-                "--client-cert-auth",
-                "--enable-pprof",
-                "--bcrypt-cost=4");
+        server = Server.of(Server.Kind.QUOIN, directory.resolve("data"))
+                .embedded()
+                .at(Release.INSTALLED)
+                .launch(
+                        "--listen-client-urls=" + plain + "," + secureEndpoint,
+                        "--advertise-client-urls=" + secureEndpoint,
+                        "--cert-file=" + own.certificate(),
+                        "--key-file=" + own.key(),
+                        "--trusted-ca-file=" + authority.certificate(),
+                        "--client-cert-auth",
+                        "--enable-pprof",
+                        "--bcrypt-cost=4");
+        server.awaitLine("ready to serve client requests");
         web = new GatewayClient(plain);
         web.awaitGateway();
         peer = JsonParser.parseString(web.ok("/v3/cluster/member/list", ""))

@@ -50,7 +50,7 @@ final class Side implements Closeable {
         return new Side(Cluster.linked(
                 Files.createDirectories(directory),
                 Collections.nCopies(MEMBERS, kind),
-                member -> member.at(Release.INSTALLED).variables(Server.asInstalled("256m"))));
+                member -> member.at(Release.INSTALLED).variables(Map.of("QUOIN_HEAP", "256m"))));
     }
 
     void start(Setup setup) throws IOException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JetcdAuthTest {
     @Test
     void worksWithCredentials(@TempDir Path directory) throws Exception {
-        try (Server server = Server.start(Server.Kind.QUOIN, directory.resolve("data"), "--bcrypt-cost=4");
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"), "--bcrypt-cost=4");
                 Client nobody = Client.builder().endpoints(server.endpoint()).build()) {
             Auth auth = nobody.getAuthClient();
             get(auth.userAdd(bytes("root"), bytes("r")));

@@ -63,7 +63,7 @@ class JetcdTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        server = Server.start(Server.Kind.QUOIN, directory.resolve("data"));
+        server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"));
         client = Client.builder().endpoints(server.endpoint()).build();
         kv = client.getKVClient();
     }

@@ -12,7 +12,6 @@ import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -83,23 +82,19 @@ class LimitsSmallMemberTest {
 
     @Test
     void aMemberWithoutTheAuthBundleNeedsNoRole(@TempDir Path directory) throws IOException {
-        try (Server bare = Server.start(
-                Kind.QUOIN, directory.resolve("data"), Map.of("QUOIN_FEATURES", "storage-memory,api-v3,limits"))) {
+        try (Server bare = Server.of(Kind.QUOIN, directory.resolve("data"))
+                .embedded()
+                .variable("QUOIN_FEATURES", "storage-memory,api-v3,limits")
+                .start()) {
             assertThat(bare.etcdctl("role", "list").text()).contains("without the auth bundle");
 
             bare.print("put", "/p/only", "v");
-            assertThat(limit(bare, "set", "--prefix=/p/", "--keys=1")).isEqualTo("OK\n");
+            assertThat(bare.quoin("limit", "set", "--prefix=/p/", "--keys=1", "--endpoints=" + bare.endpoint()))
+                    .isEqualTo("OK\n");
 
             bare.awaitAnswer("/quoin/limits", "\"keys\":1,");
             assertThat(bare.etcdctl("put", "/p/more", "v").text()).contains("limited to 1 keys");
         }
-    }
-
-    private static String limit(Server member, String... arguments) throws IOException {
-        ProcessBuilder limit = new ProcessBuilder(Distribution.program("quoin").toString(), "limit");
-        limit.command().addAll(List.of(arguments));
-        limit.environment().put("ETCDCTL_ENDPOINTS", member.endpoint());
-        return Program.run(limit, "").text();
     }
 
     private void put(String key, String value) {

@@ -54,7 +54,7 @@ class LimitsTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        server = Server.start(Kind.QUOIN, directory.resolve("data"), "--bcrypt-cost=4");
+        server = Server.startEmbedded(Kind.QUOIN, directory.resolve("data"), "--bcrypt-cost=4");
         client = new Client(server);
         server.print("role", "add", ROLE);
         server.print("role", "add", "all");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Starts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -142,7 +143,7 @@ class ManualTest {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().putAll(Map.of("ETCD_LOG_LEVEL", "error", "QUOIN_SHARE_CLASSES", "use", "no_proxy", "*"));
-        Process shell = builder.start();
+        Process shell = Starts.counted(builder).start();
         try {
             boolean succeeded = shell.waitFor(5, TimeUnit.MINUTES) && shell.exitValue() == 0;
             String output = Files.readString(log);

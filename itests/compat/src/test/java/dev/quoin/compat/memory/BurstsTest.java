@@ -72,7 +72,7 @@ class BurstsTest {
         proxy = CommandLines.start(
                 Kind.QUOIN,
                 directory.resolve("proxy"),
-                MemoryBudgetTest.PROXY_SIZES,
+                MemoryBudgetTest.SIZES,
                 List.of(
                         "grpc-proxy",
                         "start",

@@ -47,7 +47,7 @@ class KeyLimitTest {
     void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(int keyBytes, int fullKeys) throws Exception {
         // The client's heap does not hold the list of a lease with all keys of the full size.
         boolean leased = keyBytes > 100 && !Seeds.full();
-        Map<String, String> heap = Seeds.full() ? Server.asInstalled("4g") : Map.of("QUOIN_HEAP", "96m");
+        Map<String, String> heap = Map.of("QUOIN_HEAP", Seeds.full() ? "4g" : "96m");
         Path data = directory.resolve("data");
         long keys;
         try (Server server = Server.start(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000");

@@ -65,7 +65,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemoryBudgetTest {
     static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
-    static final String PROXY_SIZES = "-Xmx229m -XX:MaxDirectMemorySize=85m -Dquoin.direct-mib=85";
     private static final Duration PATIENCE = Duration.ofMinutes(Seeds.full() ? 5 : 2);
     private static final int BIG_KEYS = 8;
     private static final Set<String> SAMPLE = Set.of(
@@ -431,7 +430,7 @@ class MemoryBudgetTest {
         return Suppliers.memoize(() -> {
             try {
                 Server proxy = CommandLines.start(
-                        Kind.QUOIN, directory.resolve(name.replace(' ', '-')), PROXY_SIZES, List.of(arguments));
+                        Kind.QUOIN, directory.resolve(name.replace(' ', '-')), SIZES, List.of(arguments));
                 proxies.add(proxy);
                 Target target = new Target(
                         name,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
@@ -12,7 +14,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,9 +57,13 @@ final class CertificateTableTest {
             options.addAll(List.of(side + "cert-file=" + certificate, side + "key-file=" + key));
             options.addAll(List.of(side + "trusted-ca-file=" + trusted, side + "client-cert-auth"));
         }
-        try (SecureServer server = SecureServer.start(kind, directory.resolve("data"), options.toArray(String[]::new));
+        try (Server server = Server.of(kind, directory.resolve("data"))
+                        .at(Release.INSTALLED)
+                        .clientTls()
+                        .flags(options.toArray(String[]::new))
+                        .start();
                 ServerSocket learner = new AlertReadingServerSocket(BACKLOG)) {
-            int clientPort = URI.create(server.endpoint()).getPort();
+            int clientPort = server.clientPort();
             new Socket(InetAddress.getLoopbackAddress(), clientPort).close();
             assertThat(accepts(clientPort, own.context(), "etcd_1"))
                     .as("a server name with an underscore")

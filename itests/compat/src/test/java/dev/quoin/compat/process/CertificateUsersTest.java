@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.compat.Authority;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,14 +32,17 @@ class CertificateUsersTest {
         GeneralNames hosts = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
         Authority.Issued own = authority.issue("server", hosts);
         Authority.Issued alice = authority.issue("alice", hosts);
-        try (SecureServer server = SecureServer.start(
-                kind,
-                directory.resolve("data"),
-                "--bcrypt-cost=4",
-                "--client-cert-auth",
-                "--trusted-ca-file=" + authority.certificate(),
-                "--cert-file=" + own.certificate(),
-                "--key-file=" + own.key())) {
+        try (Server server = Server.of(kind, directory.resolve("data"))
+                .embedded()
+                .at(Release.INSTALLED)
+                .clientTls()
+                .flags(
+                        "--bcrypt-cost=4",
+                        "--client-cert-auth",
+                        "--trusted-ca-file=" + authority.certificate(),
+                        "--cert-file=" + own.certificate(),
+                        "--key-file=" + own.key())
+                .start()) {
             endpoint = server.endpoint();
             for (String command : List.of(
                     "user add root:r",

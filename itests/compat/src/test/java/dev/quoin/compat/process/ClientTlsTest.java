@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Authority;
 import dev.quoin.compat.Authority.Issued;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,12 +58,12 @@ class ClientTlsTest {
     @EnumSource(Kind.class)
     @Tag("long")
     void showsItsCertificate(Kind kind) throws Exception {
-        try (SecureServer secure = start(kind)) {
-            assertThat(secure.admitsEtcdctl("--cacert", authority.certificate()))
+        try (Server secure = start(kind)) {
+            assertThat(admitsEtcdctl(secure, "--cacert", authority.certificate()))
                     .isTrue();
-            assertThat(secure.curl("--cacert", authority.certificate())).isZero();
-            assertThat(secure.curl()).isEqualTo(UNKNOWN_AUTHORITY);
-            assertThat(secure.refusesEtcdctl("--cacert", stranger.certificate()))
+            assertThat(curlWith(secure, "--cacert", authority.certificate())).isZero();
+            assertThat(curlWith(secure)).isEqualTo(UNKNOWN_AUTHORITY);
+            assertThat(refusesEtcdctl(secure, "--cacert", stranger.certificate()))
                     .isTrue();
         }
     }
@@ -64,14 +71,14 @@ class ClientTlsTest {
     @ParameterizedTest
     @EnumSource(Kind.class)
     void demandsACertificateOfItsAuthority(Kind kind) throws Exception {
-        try (SecureServer secure = start(kind, "--client-cert-auth", "--trusted-ca-file=" + authority.certificate())) {
+        try (Server secure = start(kind, "--client-cert-auth", "--trusted-ca-file=" + authority.certificate())) {
             assertThat(admits(secure, client)).isTrue();
             assertThat(refuses(secure, stranger)).isTrue();
-            assertThat(secure.refusesEtcdctl("--cacert", authority.certificate()))
+            assertThat(refusesEtcdctl(secure, "--cacert", authority.certificate()))
                     .isTrue();
             assertThat(curl(secure, client)).isZero();
             assertThat(curl(secure, stranger)).isNotZero();
-            assertThat(secure.curl("--cacert", authority.certificate())).isNotZero();
+            assertThat(curlWith(secure, "--cacert", authority.certificate())).isNotZero();
         }
     }
 
@@ -80,7 +87,7 @@ class ClientTlsTest {
     @Tag("long")
     void refusesARevokedCertificate(Kind kind) throws Exception {
         Issued revoked = authority.issue("revoked", LOOPBACK);
-        try (SecureServer secure = start(
+        try (Server secure = start(
                 kind,
                 "--client-cert-auth",
                 "--trusted-ca-file=" + authority.certificate(),
@@ -100,7 +107,7 @@ class ClientTlsTest {
             new GeneralName(GeneralName.dNSName, "wanted.example"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
         });
         Issued wanted = authority.issue("wanted", hosts);
-        try (SecureServer secure = start(
+        try (Server secure = start(
                 kind,
                 "--client-cert-auth",
                 "--trusted-ca-file=" + authority.certificate(),
@@ -117,11 +124,11 @@ class ClientTlsTest {
     @Tag("long")
     void makesACertificateOfItsOwn(Kind kind) throws Exception {
         Path data = directory.resolve("data");
-        try (SecureServer secure = SecureServer.start(kind, data, "--auto-tls")) {
+        try (Server secure = member(kind, data).flags("--auto-tls").start()) {
             assertThat(data.resolve("fixtures/client/cert.pem")).isRegularFile();
-            assertThat(secure.curl("--insecure")).isZero();
-            assertThat(secure.curl()).isEqualTo(UNKNOWN_AUTHORITY);
-            assertThat(secure.admitsEtcdctl("--insecure-skip-tls-verify", "--insecure-transport=false"))
+            assertThat(curlWith(secure, "--insecure")).isZero();
+            assertThat(curlWith(secure)).isEqualTo(UNKNOWN_AUTHORITY);
+            assertThat(admitsEtcdctl(secure, "--insecure-skip-tls-verify", "--insecure-transport=false"))
                     .isTrue();
         }
     }
@@ -131,7 +138,7 @@ class ClientTlsTest {
     @Tag("long")
     void allowsTheCipherSuitesItIsTold(Kind kind) throws Exception {
         // Without this one Go does not speak HTTP/2.
-        try (SecureServer secure = start(kind, "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")) {
+        try (Server secure = start(kind, "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")) {
             assertThat(oldCurl(secure, "ECDHE-ECDSA-AES128-GCM-SHA256")).isZero();
             assertThat(oldCurl(secure, "ECDHE-ECDSA-AES256-GCM-SHA384")).isEqualTo(NO_TLS);
         }
@@ -158,49 +165,79 @@ class ClientTlsTest {
     @Test
     @Tag("long")
     void refusesOlderAndNewerTlsThanItIsTold() throws Exception {
-        try (SecureServer secure = start(Kind.QUOIN, "--compatibility-level=3.5", "--tls-min-version=TLS1.3")) {
-            assertThat(secure.curl("--cacert", authority.certificate(), "--tlsv1.3"))
+        try (Server secure = start(Kind.QUOIN, "--compatibility-level=3.5", "--tls-min-version=TLS1.3")) {
+            assertThat(curlWith(secure, "--cacert", authority.certificate(), "--tlsv1.3"))
                     .isZero();
-            assertThat(secure.curl("--cacert", authority.certificate(), "--tls-max", "1.2"))
+            assertThat(curlWith(secure, "--cacert", authority.certificate(), "--tls-max", "1.2"))
                     .isEqualTo(NO_TLS);
         }
-        try (SecureServer secure = SecureServer.start(
-                Kind.QUOIN,
-                directory.resolve("other"),
-                "--compatibility-level=3.5",
-                "--cert-file=" + server.certificate(),
-                "--key-file=" + server.key(),
-                "--tls-max-version=TLS1.2")) {
-            assertThat(secure.curl("--cacert", authority.certificate(), "--tls-max", "1.2"))
+        try (Server secure = member(Kind.QUOIN, directory.resolve("other"))
+                .flags(
+                        "--compatibility-level=3.5",
+                        "--cert-file=" + server.certificate(),
+                        "--key-file=" + server.key(),
+                        "--tls-max-version=TLS1.2")
+                .start()) {
+            assertThat(curlWith(secure, "--cacert", authority.certificate(), "--tls-max", "1.2"))
                     .isZero();
-            assertThat(secure.curl("--cacert", authority.certificate(), "--tlsv1.3"))
+            assertThat(curlWith(secure, "--cacert", authority.certificate(), "--tlsv1.3"))
                     .isEqualTo(NO_TLS);
         }
     }
 
-    private SecureServer start(Kind kind, String... options) throws Exception {
-        String[] all = new String[options.length + 2];
-        all[0] = "--cert-file=" + server.certificate();
-        all[1] = "--key-file=" + server.key();
-        System.arraycopy(options, 0, all, 2, options.length);
-        return SecureServer.start(kind, directory.resolve("data"), all);
+    private Server start(Kind kind, String... options) throws Exception {
+        return member(kind, directory.resolve("data"))
+                .flags("--cert-file=" + server.certificate(), "--key-file=" + server.key())
+                .flags(options)
+                .start();
     }
 
-    private static boolean admits(SecureServer secure, Issued shown) throws Exception {
-        return secure.admitsEtcdctl(
-                "--cacert", authority.certificate(), "--cert", shown.certificate(), "--key", shown.key());
+    private static boolean admits(Server secure, Issued shown) throws Exception {
+        return admitsEtcdctl(
+                secure, "--cacert", authority.certificate(), "--cert", shown.certificate(), "--key", shown.key());
     }
 
-    private static boolean refuses(SecureServer secure, Issued shown) throws Exception {
-        return secure.refusesEtcdctl(
-                "--cacert", authority.certificate(), "--cert", shown.certificate(), "--key", shown.key());
+    private static boolean refuses(Server secure, Issued shown) throws Exception {
+        return refusesEtcdctl(
+                secure, "--cacert", authority.certificate(), "--cert", shown.certificate(), "--key", shown.key());
     }
 
-    private static int curl(SecureServer secure, Issued shown) throws Exception {
-        return secure.curl("--cacert", authority.certificate(), "--cert", shown.certificate(), "--key", shown.key());
+    private static int curl(Server secure, Issued shown) throws Exception {
+        return curlWith(
+                secure, "--cacert", authority.certificate(), "--cert", shown.certificate(), "--key", shown.key());
     }
 
-    private static int oldCurl(SecureServer secure, String suite) throws Exception {
-        return secure.curl("--cacert", authority.certificate(), "--tls-max", "1.2", "--ciphers", suite);
+    private static int oldCurl(Server secure, String suite) throws Exception {
+        return curlWith(secure, "--cacert", authority.certificate(), "--tls-max", "1.2", "--ciphers", suite);
+    }
+
+    private static Server member(Kind kind, Path data) {
+        return Server.of(kind, data).embedded().at(Release.INSTALLED).clientTls();
+    }
+
+    /** Whether {@code etcdctl} with these options puts a key; it may take its time. */
+    private static boolean admitsEtcdctl(Server secure, Object... options) throws IOException {
+        return put(secure, "20s", options) == 0;
+    }
+
+    /** A refused {@code etcdctl} dials again until its time-out, so that is short. */
+    private static boolean refusesEtcdctl(Server secure, Object... options) throws IOException {
+        return put(secure, "3s", options) != 0;
+    }
+
+    private static int put(Server secure, String timeout, Object... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of("--dial-timeout=" + timeout, "--command-timeout=" + timeout));
+        Stream.of(options).map(Object::toString).forEach(command::add);
+        command.addAll(List.of("put", "k", "v"));
+        return secure.etcdctl(command.toArray(String[]::new)).status();
+    }
+
+    /** The exit status of {@code curl} on a page that, unlike {@code /health}, waits for no entry of the log. */
+    private static int curlWith(Server secure, Object... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of("curl", "--silent", "--show-error", "--max-time", "60"));
+        Stream.of(options).map(Object::toString).forEach(command::add);
+        command.add(secure.endpoint() + "/version");
+        Output curl = Program.run(new ProcessBuilder(command), "");
+        return curl.status() == 0 && !curl.text().contains("\"etcdserver\"") ? -1 : curl.status();
     }
 }

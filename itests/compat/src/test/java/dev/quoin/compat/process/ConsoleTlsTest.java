@@ -3,6 +3,8 @@ package dev.quoin.compat.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.InputStream;
 import java.net.URI;
@@ -23,14 +25,16 @@ final class ConsoleTlsTest {
     void readsMetricsBehindAPrivateCaAndClientCertificates(@TempDir Path directory) throws Exception {
         TestCertificate root = TestCertificate.authority("root").selfSigned();
         TestCertificate own = TestCertificate.leaf().by(root);
-        try (SecureServer server = SecureServer.start(
-                Kind.QUOIN,
-                directory.resolve("data"),
-                "--enable-console",
-                "--client-cert-auth",
-                "--cert-file=" + Files.writeString(directory.resolve("own.pem"), own.chainPem()),
-                "--key-file=" + Files.writeString(directory.resolve("own-key.pem"), own.keyPem()),
-                "--trusted-ca-file=" + Files.writeString(directory.resolve("ca.pem"), root.chainPem()))) {
+        try (Server server = Server.of(Kind.QUOIN, directory.resolve("data"))
+                .at(Release.INSTALLED)
+                .clientTls()
+                .flags(
+                        "--enable-console",
+                        "--client-cert-auth",
+                        "--cert-file=" + Files.writeString(directory.resolve("own.pem"), own.chainPem()),
+                        "--key-file=" + Files.writeString(directory.resolve("own-key.pem"), own.keyPem()),
+                        "--trusted-ca-file=" + Files.writeString(directory.resolve("ca.pem"), root.chainPem()))
+                .start()) {
             // The page polls too: a member that is slow to answer is shown as unknown.
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(get(server.endpoint() + "/console/api/members", own))

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
-import dev.quoin.itests.support.SharedServers;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
@@ -62,8 +61,8 @@ class LostPredecessorTest {
                 Client client = new Client(etcd)) {
             ofEtcd = refusal(client, deletingFirst(new byte[] {'c'}));
         }
-        Server quoin = SharedServers.quoin();
-        try (Client client = new Client(quoin)) {
+        try (Server quoin = Server.startEmbedded(Kind.QUOIN, directory.resolve("quoin"));
+                Client client = new Client(quoin)) {
             client.keyValues().put(PUT);
             StatusRuntimeException refusal = refusal(client, deletingFirst(new byte[] {0}));
             assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);

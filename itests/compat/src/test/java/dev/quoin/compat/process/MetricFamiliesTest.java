@@ -67,7 +67,7 @@ class MetricFamiliesTest {
 
     /** Each family's type, after a put; a family without a line of help fails. */
     private Map<String, String> families(Kind kind, Release release) throws IOException, InterruptedException {
-        try (Server server = Server.start(kind, release, directory.resolve(kind.name()))) {
+        try (Server server = Server.startEmbedded(kind, release, directory.resolve(kind.name()))) {
             server.etcdctl("put", "k", "v");
             server.etcdctl("get", "k");
             server.awaitAnswer("/readyz", "");

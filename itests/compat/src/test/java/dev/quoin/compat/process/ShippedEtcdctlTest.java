@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
-import dev.quoin.itests.support.SharedServers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +39,7 @@ class ShippedEtcdctlTest {
 
     @Test
     void servesAShellScript(@TempDir Path directory) throws Exception {
-        try (Server server = Server.start(Server.Kind.QUOIN, directory.resolve("data"), "--enable-v2")) {
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"), "--enable-v2")) {
             ProcessBuilder shell = new ProcessBuilder("sh", "-c", SCRIPT)
                     .directory(directory.toFile())
                     .redirectErrorStream(true);
@@ -49,9 +47,7 @@ class ShippedEtcdctlTest {
             shell.environment().put("ETCDCTL_ENDPOINTS", server.endpoint());
             shell.environment().put("ETCDCTL_COMMAND_TIMEOUT", "60s");
             shell.environment().put("LC_ALL", "C");
-            Process process = shell.start();
-            assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .isEqualTo("""
+            assertThat(Program.output(shell)).isEqualTo("""
                             OK
                             \\x6b\\xc3\\xbc\\xff
                             \\xfe
@@ -68,30 +64,30 @@ class ShippedEtcdctlTest {
                             /tree
                             /tree/leaf
                             """);
-            assertThat(process.waitFor()).isZero();
         }
     }
 
     @Test
     void endsOnSigtermAsTheFirstProcessOfAContainer(@TempDir Path directory) throws Exception {
-        Server server = SharedServers.quoin();
-        String etcdctl = Distribution.program("etcdctl").toString();
-        String endpoints = "--endpoints=" + server.endpoint();
-        Program.output(etcdctl, endpoints, "--command-timeout=60s", "put", "first-process", "v");
-        ProcessBuilder container = new ProcessBuilder(
-                "unshare",
-                "--map-root-user",
-                "--pid",
-                "--kill-child",
-                etcdctl,
-                endpoints,
-                "watch",
-                "first-process",
-                "--rev=1");
-        try (Program watch = Program.start(container, directory.resolve("log"))) {
-            watch.awaitLine("PUT");
-            watch.process().children().forEach(ProcessHandle::destroy);
-            assertThat(watch.awaitExit()).isEqualTo(143);
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"))) {
+            String etcdctl = Distribution.program("etcdctl").toString();
+            String endpoints = "--endpoints=" + server.endpoint();
+            server.print("put", "first-process", "v");
+            ProcessBuilder container = new ProcessBuilder(
+                    "unshare",
+                    "--map-root-user",
+                    "--pid",
+                    "--kill-child",
+                    etcdctl,
+                    endpoints,
+                    "watch",
+                    "first-process",
+                    "--rev=1");
+            try (Program watch = Program.start(container, directory.resolve("log"))) {
+                watch.awaitLine("PUT");
+                watch.process().children().forEach(ProcessHandle::destroy);
+                assertThat(watch.awaitExit()).isEqualTo(143);
+            }
         }
     }
 }

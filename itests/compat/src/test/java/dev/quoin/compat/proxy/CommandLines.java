@@ -6,23 +6,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Processes of {@code etcd} with a command line of their own: proxies, and members without {@code --initial-cluster}. */
 public final class CommandLines {
     private CommandLines() {}
 
     /** {@code PORT} in an argument stands for the process's client port. */
-    public static Server start(Server.Kind kind, Path directory, String javaOptions, List<String> arguments)
+    public static Server start(Server.Kind kind, Path directory, Map<String, String> variables, List<String> arguments)
             throws IOException {
         return Server.of(kind, directory)
                 .at(Release.INSTALLED)
-                .variable("QUOIN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + javaOptions)
+                .variables(variables)
                 .commandLine(arguments)
                 .launch();
     }
 
     public static Server start(Server.Kind kind, Path directory, String... arguments) throws IOException {
-        return start(kind, directory, "", List.of(arguments));
+        return start(kind, directory, Map.of(), List.of(arguments));
     }
 
     static Server atLevel(String level, Path directory, List<String> arguments) throws IOException {
@@ -39,7 +40,7 @@ public final class CommandLines {
         // etcd's proxy dials its advertised address, whose default is not this test's.
         arguments.add("--advertise-client-url=");
         arguments.addAll(List.of(more));
-        return start(kind, directory, "", arguments);
+        return start(kind, directory, Map.of(), arguments);
     }
 
     /** The flags of a member that listens on its client port and on the given peer port. */

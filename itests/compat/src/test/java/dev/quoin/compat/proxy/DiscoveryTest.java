@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.DnsServer;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,7 @@ final class DiscoveryTest {
 
     @BeforeAll
     static void start() throws IOException {
-        service = Server.start(Server.Kind.QUOIN, shared.resolve("service"), "--enable-v2");
+        service = Server.startEmbedded(Server.Kind.QUOIN, shared.resolve("service"), "--enable-v2");
     }
 
     @AfterAll
@@ -40,7 +42,15 @@ final class DiscoveryTest {
     }
 
     private Server member(Server.Kind kind, String name, String... flags) throws IOException {
-        return CommandLines.start(kind, directory, "", CommandLines.member(name, Ports.free(), flags));
+        return CommandLines.start(kind, directory, Map.of(), CommandLines.member(name, Ports.free(), flags));
+    }
+
+    private Server embedded(Release release, String name, String... flags) throws IOException {
+        return Server.of(Server.Kind.QUOIN, directory)
+                .embedded()
+                .at(release)
+                .commandLine(CommandLines.member(name, Ports.free(), flags))
+                .launch();
     }
 
     private static String token(String name, int size) throws Exception {
@@ -52,7 +62,7 @@ final class DiscoveryTest {
     @Test
     void quoinAndEtcdBootstrapAClusterAndALatecomerBecomesAProxy() throws Exception {
         String discovery = token("mixed", 2);
-        try (Server quoin = member(Server.Kind.QUOIN, "q", discovery, "--enable-v2");
+        try (Server quoin = embedded(Release.INSTALLED, "q", discovery, "--enable-v2");
                 Server etcd = member(Server.Kind.ETCD, "e", discovery, "--enable-v2")) {
             quoin.awaitLine(READY);
             etcd.awaitLine(READY);
@@ -69,8 +79,8 @@ final class DiscoveryTest {
     }
 
     @Test
-    void aMemberThatWaitsForOthersStopsOnASignal() throws Exception {
-        try (Server waiting = member(Server.Kind.QUOIN, "q", token("waiting", 3))) {
+    void aMemberThatWaitsForOthersCanBeStopped() throws Exception {
+        try (Server waiting = embedded(Release.INSTALLED, "q", token("waiting", 3))) {
             waiting.awaitLine("waiting for more");
             assertThat(waiting.stop()).isZero();
         }
@@ -79,17 +89,15 @@ final class DiscoveryTest {
     @Test
     void v3DiscoveryBootstrapsAClusterAndRefusesALatecomer() throws Exception {
         service.etcdctl("put", "/_etcd/registry/three/_config/size", "1");
-        List<String> flags = List.of("--discovery-endpoints=" + service.endpoint(), "--discovery-token=three");
-        try (Server first = CommandLines.atLevel(
-                "3.6", directory, CommandLines.member("a", Ports.free(), flags.toArray(String[]::new)))) {
+        String[] flags = {"--discovery-endpoints=" + service.endpoint(), "--discovery-token=three"};
+        try (Server first = embedded(new Release(6), "a", flags)) {
             first.awaitLine(READY);
             String id = first.print("member", "list").split(",", -1)[0];
             assertThat(service.etcdctl("get", "/_etcd/registry/three/members/" + id)
                             .text())
                     .contains("a=http://127.0.0.1:");
         }
-        try (Server late = CommandLines.atLevel(
-                "3.6", directory, CommandLines.member("b", Ports.free(), flags.toArray(String[]::new)))) {
+        try (Server late = embedded(new Release(6), "b", flags)) {
             assertThat(late.awaitExit()).isOne();
             assertThat(late.log()).contains("discovery: cluster is full");
         }
@@ -106,14 +114,14 @@ final class DiscoveryTest {
             try (Server member = CommandLines.start(
                     Server.Kind.QUOIN,
                     directory,
-                    resolver,
+                    Map.of("QUOIN_JAVA_OPTS", resolver),
                     CommandLines.member("m", peerPort, "--discovery-srv=example.test.", "--discovery-srv-name=blue"))) {
                 dns.add("_etcd-client._tcp.example.test", 0, 0, Ports.free(), "m.example.test");
                 dns.add("_etcd-client._tcp.example.test", 1, 0, member.clientPort(), "m.example.test");
                 try (Server gateway = CommandLines.start(
                         Server.Kind.QUOIN,
                         directory,
-                        resolver,
+                        Map.of("QUOIN_JAVA_OPTS", resolver),
                         List.of(
                                 "gateway",
                                 "start",

@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
 import java.nio.file.Path;
+import java.util.Map;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ final class GrpcProxyProcessTest {
         try (Server etcd = CommandLines.start(
                         Server.Kind.ETCD,
                         directory,
-                        "",
+                        Map.of(),
                         CommandLines.member(
                                 "m",
                                 Ports.free(),

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -53,7 +54,7 @@ final class Level33FlagsTest {
     @BeforeAll
     static void start() throws Exception {
         try (Server etcd = CommandLines.start(
-                Server.Kind.ETCD, shared.resolve("etcd"), "", CommandLines.member("m", PEER_PORT, TOKEN))) {
+                Server.Kind.ETCD, shared.resolve("etcd"), Map.of(), CommandLines.member("m", PEER_PORT, TOKEN))) {
             etcd.awaitLine("ready to serve client requests");
             etcdsClusterId = clusterId(etcd);
         }

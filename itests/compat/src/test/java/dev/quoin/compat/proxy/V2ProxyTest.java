@@ -55,8 +55,8 @@ final class V2ProxyTest {
     }
 
     private static Server member(Path directory, int peerPort) throws Exception {
-        Server member =
-                CommandLines.start(Server.Kind.ETCD, directory, "", CommandLines.member("m", peerPort, "--enable-v2"));
+        Server member = CommandLines.start(
+                Server.Kind.ETCD, directory, Map.of(), CommandLines.member("m", peerPort, "--enable-v2"));
         member.awaitLine("enabled capabilities for version");
         member.awaitLine("ready to serve client requests");
         return member;

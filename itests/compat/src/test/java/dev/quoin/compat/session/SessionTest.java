@@ -91,7 +91,8 @@ class SessionTest {
     }
 
     private static List<String> hold(Script script, Server.Kind kind, Release release, Path data) throws Exception {
-        try (Server server = Server.start(kind, release, data, script.options().toArray(String[]::new));
+        try (Server server = Server.startEmbedded(
+                        kind, release, data, script.options().toArray(String[]::new));
                 Session session = new Session(server)) {
             List<String> answers = session.take(script.steps());
             write(script, kind.name().toLowerCase(Locale.ROOT) + "-" + release, answers);

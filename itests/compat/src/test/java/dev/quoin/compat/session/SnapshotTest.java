@@ -27,7 +27,7 @@ class SnapshotTest {
         Path image = directory.resolve("image.db");
         String keys;
         String hash;
-        try (Server quoin = Server.start(Server.Kind.QUOIN, directory.resolve("quoin"))) {
+        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("quoin"))) {
             for (int i = 0; i < 20; i++) {
                 quoin.etcdctl("put", "k" + i, "v" + i);
             }
@@ -51,7 +51,7 @@ class SnapshotTest {
                     "--initial-advertise-peer-urls=http://127.0.0.1:2380");
             assertThat(restore.status()).as(restore.text()).isZero();
         }
-        try (Server etcd = Server.start(Server.Kind.ETCD, directory.resolve("etcd"))) {
+        try (Server etcd = Server.startEmbedded(Server.Kind.ETCD, directory.resolve("etcd"))) {
             assertThat(Normal.text(
                             etcd.etcdctl("get", "", "--prefix", "-w", "fields").text()))
                     .isEqualTo(Normal.text(keys));
@@ -63,7 +63,7 @@ class SnapshotTest {
     @ParameterizedTest
     @EnumSource(Server.Kind.class)
     void comesInPiecesAndEndsWithItsSum(Server.Kind kind, @TempDir Path directory) throws Exception {
-        try (Server server = Server.start(kind, directory.resolve("data"))) {
+        try (Server server = Server.startEmbedded(kind, directory.resolve("data"))) {
             ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.clientPort())
                     .usePlaintext()
                     .build();

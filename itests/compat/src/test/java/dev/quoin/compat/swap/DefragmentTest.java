@@ -46,7 +46,7 @@ class DefragmentTest {
     void givesSpaceBackWhileNoRequestFails() throws Exception {
         Path data = directory.resolve("quoin");
         Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
-        Map<String, String> environment = Seeds.full() ? Server.asInstalled("3g") : Map.of("QUOIN_HEAP", "400m");
+        Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "3g" : "400m");
         try (Server server = Server.start(Server.Kind.QUOIN, data, environment, NO_SNAPSHOT);
                 Client client = new Client(server)) {
             Random random = new Random(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.OperationEvent;
@@ -48,7 +49,7 @@ class SwapTest {
     @Test
     void noRequestFailsAndNothingIsLostOnAnyWay() throws Exception {
         Path data = directory.resolve("data");
-        Map<String, String> environment = Seeds.full() ? Server.asInstalled("3g") : Map.of("QUOIN_HEAP", "700m");
+        Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "3g" : "700m");
         Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
         List<String> round = Seeds.full() ? ROUND_FULL : ROUND;
         long lease;
@@ -89,7 +90,11 @@ class SwapTest {
             leased = Leases.keysOf(lease, client);
             assertThat(leased).hasSizeGreaterThan(LEASED_KEYS);
         }
-        try (Server server = Server.start(Server.Kind.QUOIN, data, environment);
+        try (Server server = Server.of(Server.Kind.QUOIN, data)
+                        .embedded()
+                        .at(Release.INSTALLED)
+                        .variables(environment)
+                        .start();
                 Client client = new Client(server);
                 Admin admin = new Admin(data)) {
             assertThat(admin.active()).containsExactly(round.get(round.size() - 1));
@@ -135,7 +140,7 @@ class SwapTest {
         Path data = directory.resolve("data");
         Keys keys = new Keys(1_000);
         // At this rate the copy cannot end before it is canceled.
-        try (Server server = Server.start(Server.Kind.QUOIN, data, "--backend-copy-rate=1");
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, data, "--backend-copy-rate=1");
                 Client client = new Client(server);
                 Admin admin = new Admin(data)) {
             keys.fill(client, new Random(1));

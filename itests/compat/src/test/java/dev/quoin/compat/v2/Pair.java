@@ -42,7 +42,10 @@ final class Pair implements AutoCloseable {
     Pair(Release release, Path directory, String... options) throws IOException {
         boolean onV3 = String.join(" ", options).contains("v2v3");
         Server real = Server.launch(Kind.ETCD, release, directory.resolve("etcd"), Map.of(), options);
-        Server ours = Server.launch(Kind.QUOIN, release, directory.resolve("quoin"), Map.of(), options);
+        Server ours = Server.of(Kind.QUOIN, directory.resolve("quoin"))
+                .embedded()
+                .at(release)
+                .launch(options);
         try {
             etcd = new Side(real, onV3);
             quoin = new Side(ours, onV3);

@@ -123,7 +123,7 @@ class V2ClusterTest {
 
     private Server start(Kind kind, Path directory, String name, String peerUrl, String cluster, String state)
             throws IOException {
-        Server server = Server.start(
+        Server server = Server.startEmbedded(
                 kind,
                 directory.resolve(name),
                 "--enable-v2",

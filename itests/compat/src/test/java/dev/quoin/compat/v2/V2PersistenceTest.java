@@ -7,7 +7,6 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +42,7 @@ class V2PersistenceTest {
             quoin.kill();
         }
         refusesToDropTheData(data);
-        try (Server quoin = Server.start(Kind.QUOIN, data, OPTIONS)) {
+        try (Server quoin = Server.startEmbedded(Kind.QUOIN, data, OPTIONS)) {
             write(verify(quoin), "restarted", 3);
             quoin.stop();
         }
@@ -54,8 +53,9 @@ class V2PersistenceTest {
     }
 
     private static void refusesToDropTheData(Path data) throws Exception {
-        try (Server quoin =
-                Server.launch(Kind.QUOIN, data, Map.of(), "--compatibility-level=3.5", "--v2-deprecation=write-only")) {
+        try (Server quoin = Server.of(Kind.QUOIN, data)
+                .embedded()
+                .launch("--compatibility-level=3.5", "--v2-deprecation=write-only")) {
             assertThat(quoin.process().waitFor(2, TimeUnit.MINUTES)).isTrue();
             assertThat(quoin.process().exitValue()).isNotZero();
             assertThat(quoin.log()).contains("detected disallowed custom content in v2store");

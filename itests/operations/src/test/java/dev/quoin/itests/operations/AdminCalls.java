@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.Bundle;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.OperationEvent;
@@ -27,7 +28,7 @@ final class AdminCalls implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ManagedChannel channel;
 
-    AdminCalls(LiveMember member) {
+    AdminCalls(Server member) {
         channel = NettyChannelBuilder.forAddress(
                         UnixDomainSocketAddress.of(member.data().resolve("quoin.sock")))
                 .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)

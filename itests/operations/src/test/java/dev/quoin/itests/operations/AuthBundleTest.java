@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.ManagedChannel;
@@ -28,30 +29,31 @@ final class AuthBundleTest {
     @TempDir
     Path directory;
 
-    private LiveMember member;
+    private Server member;
 
     @Test
     void stoppingAndUpdatingNeverOpenTheStore() throws Exception {
-        try (LiveMember started = LiveMember.start(directory.resolve("data"), "--bcrypt-cost=4")) {
+        try (Server started =
+                Members.alone(directory.resolve("data"), "--bcrypt-cost=4").startReady()) {
             member = started;
-            member.etcdctl("put", "k", VALUE);
-            member.etcdctl("user", "add", "root:r");
-            member.etcdctl("user", "grant-role", "root", "root");
-            assertThat(member.etcdctl("auth", "enable")).contains("Authentication Enabled");
+            member.tryPrint("put", "k", VALUE);
+            member.tryPrint("user", "add", "root:r");
+            member.tryPrint("user", "grant-role", "root", "root");
+            assertThat(member.tryPrint("auth", "enable")).contains("Authentication Enabled");
             AtomicBoolean finished = new AtomicBoolean();
             CompletableFuture<Set<Integer>> anonymous = CompletableFuture.supplyAsync(() -> readUntil(finished));
             try {
-                assertThat(member.done("status")).containsPattern("revision +2");
-                assertThat(member.done("bundle", "stop", "auth")).contains("the member is not serving");
+                assertThat(member.quoin("status")).containsPattern("revision +2");
+                assertThat(member.quoin("bundle", "stop", "auth")).contains("the member is not serving");
                 member.awaitAnswer("/readyz", "dev.quoin.auth is not running (quoin bundle start auth)");
-                assertThat(member.done("bundle", "start", "auth")).contains("serving again");
-                assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(VALUE);
+                assertThat(member.quoin("bundle", "start", "auth")).contains("serving again");
+                assertThat(member.tryPrint("--user=root:r", "get", "k")).contains(VALUE);
                 String jar = Repacked.version("auth", "9.0.0", directory).toString();
-                assertThat(member.done("bundle", "update", "auth", jar)).contains("serving again");
-                assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(VALUE);
+                assertThat(member.quoin("bundle", "update", "auth", jar)).contains("serving again");
+                assertThat(member.tryPrint("--user=root:r", "get", "k")).contains(VALUE);
                 jar = Repacked.version("api", "9.0.0", directory).toString();
-                member.done("bundle", "update", "api", jar);
-                assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(VALUE);
+                member.quoin("bundle", "update", "api", jar);
+                assertThat(member.tryPrint("--user=root:r", "get", "k")).contains(VALUE);
             } finally {
                 finished.set(true);
             }
@@ -64,7 +66,7 @@ final class AuthBundleTest {
 
     /** The status codes of reads without a token. */
     private Set<Integer> readUntil(AtomicBoolean finished) {
-        ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.port())
+        ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.clientPort())
                 .usePlaintext()
                 .build();
         RangeRequest request = RangeRequest.newBuilder()

@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -21,15 +22,17 @@ final class AwaitedBundlesTest {
     @TempDir
     static Path directory;
 
-    private static LiveMember member;
+    private static Server member;
 
     @BeforeAll
     static void startWithAuthentication() throws IOException {
-        member = LiveMember.start(directory.resolve("data"), "--bcrypt-cost=4");
-        member.etcdctl("put", "k", "kept");
-        member.etcdctl("user", "add", "root:r");
-        member.etcdctl("user", "grant-role", "root", "root");
-        assertThat(member.etcdctl("auth", "enable")).contains("Authentication Enabled");
+        member = Members.alone(directory.resolve("data"), "--bcrypt-cost=4")
+                .embedded()
+                .startReady();
+        member.tryPrint("put", "k", "kept");
+        member.tryPrint("user", "add", "root:r");
+        member.tryPrint("user", "grant-role", "root", "root");
+        assertThat(member.tryPrint("auth", "enable")).contains("Authentication Enabled");
     }
 
     @AfterAll
@@ -40,24 +43,24 @@ final class AwaitedBundlesTest {
     @AfterEach
     void servesItsDataAndNeverFailed() throws IOException {
         member.awaitReady();
-        assertThat(member.etcdctl("--user=root:r", "get", "k")).contains("kept");
+        assertThat(member.tryPrint("--user=root:r", "get", "k")).contains("kept");
         assertThat(member.log()).doesNotContain("failed to start the member");
     }
 
     @Test
     void theFirstOfTwoBundlesDoesNotStartTheMember() throws IOException {
-        member.done("bundle", "stop", "peer");
-        member.done("bundle", "stop", "auth");
+        member.quoin("bundle", "stop", "peer");
+        member.quoin("bundle", "stop", "auth");
 
-        assertThat(member.done("bundle", "start", "peer")).contains("dev.quoin.auth is not running");
-        assertThat(member.quoin("status").text()).doesNotContain(WAITS);
-        assertThat(member.done("bundle", "start", "auth")).contains("serving again");
+        assertThat(member.quoin("bundle", "start", "peer")).contains("dev.quoin.auth is not running");
+        assertThat(member.tryQuoin("status").text()).doesNotContain(WAITS);
+        assertThat(member.quoin("bundle", "start", "auth")).contains("serving again");
     }
 
     /** The refresh stops {@code auth}, and leaves {@code server} running. */
     @Test
     void theMemberWaitsWhileALibraryOfAuthIsUpdated() throws IOException {
-        assertThat(member.done("bundle", "update", "at.favre.lib.bcrypt")).contains("was replaced by");
+        assertThat(member.quoin("bundle", "update", "at.favre.lib.bcrypt")).contains("was replaced by");
     }
 
     /** The waiting member looks every 10 ms, so it takes several rounds to meet a short gap before the rollback. */
@@ -66,7 +69,7 @@ final class AwaitedBundlesTest {
     void theMemberWaitsForTheRollbackOfAFailedUpdate(String bundle, String artifact, int rounds) throws IOException {
         String jar = Repacked.unresolvable(artifact, "9.0.0", directory).toString();
         for (int round = 0; round < rounds; round++) {
-            assertThat(member.quoin("bundle", "update", bundle, jar).text())
+            assertThat(member.tryQuoin("bundle", "update", bundle, jar).text())
                     .contains("not.there", "rolled back to the previous version");
         }
     }
@@ -75,13 +78,13 @@ final class AwaitedBundlesTest {
     @ParameterizedTest
     @ValueSource(strings = {"server", "operations", "api"})
     void anUpdateNeitherStartsTheMemberNorForgetsWhatItLacks(String updated) throws IOException {
-        member.done("bundle", "stop", "auth");
+        member.quoin("bundle", "stop", "auth");
 
-        member.done("bundle", "update", updated);
+        member.quoin("bundle", "update", updated);
         member.awaitAnswer("/readyz", "dev.quoin.auth is not running (quoin bundle start auth)");
         Await.that("no member is starting")
-                .until(() -> !member.quoin("status").text().contains(WAITS));
-        assertThat(member.done("bundle", "update", "wal")).doesNotContain("quorum");
-        assertThat(member.done("bundle", "start", "auth")).contains("serving again");
+                .until(() -> !member.tryQuoin("status").text().contains(WAITS));
+        assertThat(member.quoin("bundle", "update", "wal")).doesNotContain("quorum");
+        assertThat(member.quoin("bundle", "start", "auth")).contains("serving again");
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.ManagedChannel;
@@ -29,7 +30,7 @@ final class BackendCommandTest {
 
     @Test
     void theStoreIsSwitchedAndDefragmentedWhileItServes() throws IOException {
-        try (LiveMember member = LiveMember.start(directory.resolve("data"))) {
+        try (Server member = Members.alone(directory.resolve("data")).startReady()) {
             Map<String, String> acknowledged;
             try (Load load = new Load(member)) {
                 load.fill(KEYS);
@@ -45,38 +46,38 @@ final class BackendCommandTest {
                 assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
             }
             member.restart();
-            assertThat(member.done("status")).containsPattern("state +serving").contains("memory");
+            assertThat(member.quoin("status")).containsPattern("state +serving").contains("memory");
             try (Load load = new Load(member)) {
                 assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
             }
         }
     }
 
-    private void switchAndDefragment(LiveMember member) throws IOException {
+    private void switchAndDefragment(Server member) throws IOException {
         // Like a third party's engine whose manifest does not announce its service.
         Path undeclared = Repacked.changed(
                 "backend.mvstore",
                 directory.resolve("undeclared.jar"),
                 attributes -> attributes.remove(new Attributes.Name("Provide-Capability")));
-        member.done("bundle", "update", "backend.mvstore", undeclared.toString());
-        assertThat(member.done("backend", "switch", "mvstore")).contains("the active backend is mvstore");
-        assertThat(member.done("backend", "list")).containsPattern("mvstore +yes");
-        assertThat(member.done("defrag")).contains("the store was defragmented");
-        assertThat(member.quoin("backend", "switch", "mvstore").status()).isEqualTo(1);
-        assertThat(member.done("cancel")).contains("nothing to cancel");
+        member.quoin("bundle", "update", "backend.mvstore", undeclared.toString());
+        assertThat(member.quoin("backend", "switch", "mvstore")).contains("the active backend is mvstore");
+        assertThat(member.quoin("backend", "list")).containsPattern("mvstore +yes");
+        assertThat(member.quoin("defrag")).contains("the store was defragmented");
+        assertThat(member.tryQuoin("backend", "switch", "mvstore").status()).isEqualTo(1);
+        assertThat(member.quoin("cancel")).contains("nothing to cancel");
     }
 
     /** A recent checkpoint serves the second switch too: to write one is to read the whole store. */
-    private static void switchToMemoryTwice(LiveMember member) throws IOException {
-        member.done("backend", "switch", "memory");
+    private static void switchToMemoryTwice(Server member) throws IOException {
+        member.quoin("backend", "switch", "memory");
         List<String> written = checkpoints(member);
         assertThat(written).hasSize(1);
-        member.done("backend", "switch", "xodus");
-        member.done("backend", "switch", "memory");
+        member.quoin("backend", "switch", "xodus");
+        member.quoin("backend", "switch", "memory");
         assertThat(checkpoints(member)).isEqualTo(written);
     }
 
-    private static List<String> checkpoints(LiveMember member) throws IOException {
+    private static List<String> checkpoints(Server member) throws IOException {
         try (Stream<Path> files = Files.list(member.data().resolve("member/snap"))) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".checkpoint"))
@@ -97,15 +98,16 @@ final class BackendCommandTest {
     @Test
     void aDefragmentationThatAClientOfEtcdBeganIsCancelledByCommand() throws IOException {
         // At this rate the copy cannot end before it is canceled.
-        try (LiveMember member = LiveMember.start(directory.resolve("data"), "--backend-copy-rate=1");
+        try (Server member = Members.alone(directory.resolve("data"), "--backend-copy-rate=1")
+                        .startReady();
                 Load load = new Load(member)) {
             load.fill(KEYS);
-            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", member.port())
+            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", member.clientPort())
                     .usePlaintext()
                     .build();
             try {
                 CompletableFuture<String> end = CompletableFuture.supplyAsync(() -> defragment(channel));
-                while (!end.isDone() && !member.done("cancel").contains("canceling")) {
+                while (!end.isDone() && !member.quoin("cancel").contains("canceling")) {
                     // It has not begun yet.
                 }
                 assertThat(end.join()).contains("was canceled");

@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,12 +27,12 @@ final class BadUpdateTest {
     @TempDir
     static Path directory;
 
-    private static LiveMember member;
+    private static Server member;
 
     private Load load;
 
     @BeforeAll
-    static void start(LiveMember shared) {
+    static void start(Server shared) {
         member = shared;
     }
 
@@ -50,17 +51,17 @@ final class BadUpdateTest {
             assertThat(ending.stored(0)).containsAllEntriesOf(acknowledged);
         }
         assertThat(member.isAlive()).isTrue();
-        assertThat(member.done("status")).containsPattern("state +serving");
-        assertThat(member.done("bundles")).doesNotContain(VERSION);
+        assertThat(member.quoin("status")).containsPattern("state +serving");
+        assertThat(member.quoin("bundles")).doesNotContain(VERSION);
         assertThat(member.data().resolve("quoin.updates").toFile().list()).isNullOrEmpty();
     }
 
     /** Tries the version; it must be taken back, and say what is wrong with it. */
     private static void assertTakenBack(String name, Path version, String... reasons) throws IOException {
-        Output refused = member.quoin("bundle", "update", name, version.toString());
+        Output refused = member.tryQuoin("bundle", "update", name, version.toString());
         assertThat(refused.text()).contains(reasons).contains("rolled back to the previous version");
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " +0\\.1\\.0.* running");
+        assertThat(member.quoin("bundles")).containsPattern("dev\\.quoin\\." + name + " +0\\.1\\.0.* running");
     }
 
     private static Path unresolvable(String name) throws IOException {
@@ -84,15 +85,15 @@ final class BadUpdateTest {
             attributes.putValue("Bundle-Version", VERSION);
             attributes.remove(new Attributes.Name("Export-Package"));
         });
-        member.done("bundle", "stop", "backend.mvstore");
+        member.quoin("bundle", "stop", "backend.mvstore");
 
-        Output refused = member.quoin("bundle", "update", "com.h2database.mvstore", withoutExports.toString());
+        Output refused = member.tryQuoin("bundle", "update", "com.h2database.mvstore", withoutExports.toString());
 
         assertThat(refused.text())
                 .contains("dev.quoin.backend.mvstore, which is stopped", "rolled back to the previous version");
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(member.done("bundles")).containsPattern("backend\\.mvstore .*stopped");
-        assertThat(member.done("bundle", "start", "backend.mvstore")).contains("started");
+        assertThat(member.quoin("bundles")).containsPattern("backend\\.mvstore .*stopped");
+        assertThat(member.quoin("bundle", "start", "backend.mvstore")).contains("started");
     }
 
     @Test
@@ -131,14 +132,14 @@ final class BadUpdateTest {
                 Map.of("Import-Package", "org.osgi.framework", "Bundle-Activator", name + ".ThrowingPorts");
         Path good = ThirdParty.pack(directory, name, "1.0.0", Map.of(), Map.of());
         Path bad = ThirdParty.pack(directory, name, VERSION, throwing, Map.of());
-        member.done("bundle", "install", good.toString());
+        member.quoin("bundle", "install", good.toString());
         try {
-            Output refused = member.quoin("bundle", "update", name, bad.toString());
+            Output refused = member.tryQuoin("bundle", "update", name, bad.toString());
 
             assertThat(refused.text()).contains("no answer about the ports", "rolled back to the previous version");
-            assertThat(member.done("bundles", "--all")).containsPattern(name + " +1\\.0\\.0 +running");
+            assertThat(member.quoin("bundles", "--all")).containsPattern(name + " +1\\.0\\.0 +running");
         } finally {
-            member.done("bundle", "uninstall", name);
+            member.quoin("bundle", "uninstall", name);
         }
     }
 
@@ -172,7 +173,7 @@ final class BadUpdateTest {
     @Test
     void aJarOfAnotherBundleIsRefused() throws IOException {
         Output refused =
-                member.quoin("bundle", "update", "wal", unresolvable("v3").toString());
+                member.tryQuoin("bundle", "update", "wal", unresolvable("v3").toString());
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.text()).contains("is dev.quoin.v3 " + VERSION + ", not dev.quoin.wal");
     }

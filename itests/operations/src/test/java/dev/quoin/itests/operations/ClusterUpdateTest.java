@@ -2,6 +2,8 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,33 +22,33 @@ final class ClusterUpdateTest {
 
     @Test
     void membersAreUpdatedOneAfterTheOther() throws IOException {
-        try (LiveCluster cluster = LiveCluster.start(directory)) {
+        try (Cluster cluster = Members.startThree(directory)) {
             update(cluster.members());
             updateWithoutAQuorum(cluster.members());
         }
     }
 
-    private void updateWithoutAQuorum(List<LiveMember> members) throws IOException {
-        LiveMember alone = members.get(0);
+    private void updateWithoutAQuorum(List<Server> members) throws IOException {
+        Server alone = members.get(0);
         members.get(1).kill();
         members.get(2).kill();
 
         for (String name : List.of("raft", "rpc")) {
             String jar = Repacked.version(name, "9.1.0", directory).toString();
-            assertThat(alone.done("bundle", "update", name, jar)).contains("was replaced by 9.1.0");
+            assertThat(alone.quoin("bundle", "update", name, jar)).contains("was replaced by 9.1.0");
         }
         String broken = Repacked.without("dev/quoin/wal/SegmentReader.class", "wal", "9.2.0", directory)
                 .toString();
-        assertThat(alone.quoin("bundle", "update", "wal", broken).text())
+        assertThat(alone.tryQuoin("bundle", "update", "wal", broken).text())
                 .contains("rolled back to the previous version");
 
-        assertThat(alone.quoin("status").text()).contains("not serving: starting: waiting for a leader");
+        assertThat(alone.tryQuoin("status").text()).contains("not serving: starting: waiting for a leader");
     }
 
     /** One of each kind: a protocol, one of the member's, a library, and the endpoint. With {@code -Dfull}, all installed. */
-    private static List<String> bundles(LiveMember member) throws IOException {
+    private static List<String> bundles(Server member) throws IOException {
         List<String> kinds = List.of("v3", "raft", "rpc", "endpoint");
-        List<String> listed = List.of(member.done("bundles", "--all").split("\\s+", -1));
+        List<String> listed = List.of(member.quoin("bundles", "--all").split("\\s+", -1));
         List<String> installed = Repacked.ours().stream()
                 .filter(name -> listed.contains("dev.quoin." + name))
                 .toList();
@@ -54,13 +56,13 @@ final class ClusterUpdateTest {
         return Extent.of(kinds, installed).stream().distinct().toList();
     }
 
-    private void update(List<LiveMember> members) throws IOException {
-        try (Load load = new Load(members.toArray(LiveMember[]::new))) {
+    private void update(List<Server> members) throws IOException {
+        try (Load load = new Load(members.toArray(Server[]::new))) {
             load.awaitMore(50);
             for (String name : bundles(members.get(0))) {
                 String jar = Repacked.version(name, VERSION, directory).toString();
-                for (LiveMember member : members) {
-                    member.done("bundle", "update", name, jar);
+                for (Server member : members) {
+                    member.quoin("bundle", "update", name, jar);
                     member.awaitReady();
                     load.awaitMore(20);
                 }

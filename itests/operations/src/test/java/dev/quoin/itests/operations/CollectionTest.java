@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class CollectionTest {
 
     @Test
     void nothingIsLeftOfOldVersions() throws Exception {
-        try (LiveMember member = LiveMember.start(directory.resolve("data"));
+        try (Server member = Members.alone(directory.resolve("data")).startReady();
                 Load load = new Load(member);
                 AdminCalls admin = new AdminCalls(member)) {
             load.awaitMore(50);
@@ -34,8 +35,8 @@ final class CollectionTest {
                 update(admin, name, 0);
             }
             load.awaitMore(50);
-            long before = member.bundleLoaders();
-            List<String> threads = member.threads();
+            long before = Members.bundleLoaders(member);
+            List<String> threads = Members.threads(member);
             IntPredicate due = Seeds.rounds(UPDATES);
             for (int i = 1; due.test(i - 1); i++) {
                 for (String name : List.of("v3", "peer", "wal")) {
@@ -43,16 +44,17 @@ final class CollectionTest {
                 }
             }
             load.awaitMore(50);
-            assertThat(member.bundleLoaders()).isBetween(before - LEFT_MAX, before + LEFT_MAX);
+            assertThat(Members.bundleLoaders(member)).isBetween(before - LEFT_MAX, before + LEFT_MAX);
             assertNoMoreThan(threads, member);
             assertThat(load.errors()).isEmpty();
         }
     }
 
     /** Threads of the versions that run now end a moment after their last work; one that was left behind never does. */
-    private static void assertNoMoreThan(List<String> threads, LiveMember member) {
+    private static void assertNoMoreThan(List<String> threads, Server member) {
         Await.that("no more threads than before")
-                .untilAsserted(() -> assertThat(more(member.threads(), threads)).isEmpty());
+                .untilAsserted(
+                        () -> assertThat(more(Members.threads(member), threads)).isEmpty());
     }
 
     private static List<String> more(List<String> now, List<String> before) {

@@ -20,9 +20,9 @@ public final class Extent {
         return names;
     }
 
-    /** What members are started with: as they are installed where all is tried and measured, else with less of all. */
+    /** What members are started with: the default heap with {@code -Dfull}, else a small one. */
     static Map<String, String> environment() {
-        return FULL ? Map.of("QUOIN_JAVA_OPTS", "", "QUOIN_HEAP", "") : Map.of("QUOIN_HEAP", "300m");
+        return FULL ? Map.of("QUOIN_HEAP", "") : Map.of("QUOIN_HEAP", "300m");
     }
 
     public static int of(int few, int many) {

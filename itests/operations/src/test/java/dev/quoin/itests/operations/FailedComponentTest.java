@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,19 +31,19 @@ final class FailedComponentTest {
     @TempDir
     Path directory;
 
-    private LiveMember member;
+    private Server member;
     private Path fault;
 
     @BeforeEach
-    void share(LiveMember shared) {
+    void share(Server shared) {
         member = shared;
         fault = directory.resolve("fault");
     }
 
     @AfterEach
     void uninstall() throws IOException {
-        member.quoin("bundle", "uninstall", BUNDLE);
-        assertThat(member.done("status")).containsPattern("state +serving");
+        member.tryQuoin("bundle", "uninstall", BUNDLE);
+        assertThat(member.quoin("status")).containsPattern("state +serving");
     }
 
     private String component(String name, boolean immediate) {
@@ -75,59 +76,59 @@ final class FailedComponentTest {
     void aConstructorThatThrowsUndoesTheInstallation(boolean immediate) throws IOException {
         Files.createFile(fault);
         assertFailed(
-                member.quoin("bundle", "install", jar("1.0.0", component("faulty", immediate))),
+                member.tryQuoin("bundle", "install", jar("1.0.0", component("faulty", immediate))),
                 FAILURE,
                 "nothing was installed");
-        assertThat(member.done("bundles", "--all")).doesNotContain(BUNDLE);
+        assertThat(member.quoin("bundles", "--all")).doesNotContain(BUNDLE);
     }
 
     @Test
     void anUnreadableDescriptionUndoesTheInstallation() throws IOException {
-        assertFailed(member.quoin("bundle", "install", jar("1.0.0", "<scr:component")), "description is invalid");
+        assertFailed(member.tryQuoin("bundle", "install", jar("1.0.0", "<scr:component")), "description is invalid");
     }
 
     @Test
     void aRevertToAVersionThatFailsIsRolledBack() throws IOException {
-        member.done("bundle", "install", jar("1.0.0", component("faulty", false)));
+        member.quoin("bundle", "install", jar("1.0.0", component("faulty", false)));
         String healthy = component("faulty", false).replace(fault.toString(), fault + "-never");
-        member.done("bundle", "update", BUNDLE, jar("2.0.0", healthy));
+        member.quoin("bundle", "update", BUNDLE, jar("2.0.0", healthy));
         Files.createFile(fault);
 
-        assertFailed(member.quoin("bundle", "revert", BUNDLE), FAILURE, "rolled back");
+        assertFailed(member.tryQuoin("bundle", "revert", BUNDLE), FAILURE, "rolled back");
 
-        assertThat(member.done("bundles")).containsPattern(BUNDLE + " +2.0.0 +running +yes");
+        assertThat(member.quoin("bundles")).containsPattern(BUNDLE + " +2.0.0 +running +yes");
     }
 
     @Test
     void aComponentMayBeRenamedButIsDroppedOnlyWhileItsBundleIsStopped() throws IOException {
-        member.done("bundle", "install", jar("1.0.0", component("first", false), component("second", false)));
-        member.done("bundle", "update", BUNDLE, jar("2.0.0", component("first", false), component("renamed", false)));
+        member.quoin("bundle", "install", jar("1.0.0", component("first", false), component("second", false)));
+        member.quoin("bundle", "update", BUNDLE, jar("2.0.0", component("first", false), component("renamed", false)));
         String smaller = jar("3.0.0", component("first", false));
 
         assertFailed(
-                member.quoin("bundle", "update", BUNDLE, smaller),
+                member.tryQuoin("bundle", "update", BUNDLE, smaller),
                 "component renamed was active and is gone",
                 "quoin bundle stop " + BUNDLE);
 
-        member.done("bundle", "stop", BUNDLE);
-        member.done("bundle", "update", BUNDLE, smaller);
-        member.done("bundle", "start", BUNDLE);
-        assertThat(member.done("bundles")).containsPattern(BUNDLE + " +3.0.0 +running");
+        member.quoin("bundle", "stop", BUNDLE);
+        member.quoin("bundle", "update", BUNDLE, smaller);
+        member.quoin("bundle", "start", BUNDLE);
+        assertThat(member.quoin("bundles")).containsPattern(BUNDLE + " +3.0.0 +running");
     }
 
     @Test
     void aLaterFailureIsShownWhileItLastsAndLoggedOnce() throws IOException {
-        member.done("bundle", "install", jar("1.0.0", component("faulty", false), FETCHER));
+        member.quoin("bundle", "install", jar("1.0.0", component("faulty", false), FETCHER));
         int logged = member.log().length();
 
         Files.createFile(fault);
         member.awaitAnswer("/readyz", "[-]bundles failed: " + BUNDLE + ": " + FAILURE);
 
-        assertFailed(member.quoin("status"), "degraded", BUNDLE + ": " + FAILURE);
-        assertFailed(member.quoin("status", "-w", "json"), "\"failed_components\":[\"" + BUNDLE);
-        assertThat(member.done("bundles")).containsPattern(BUNDLE + " +1.0.0 +failed +" + FAILURE);
+        assertFailed(member.tryQuoin("status"), "degraded", BUNDLE + ": " + FAILURE);
+        assertFailed(member.tryQuoin("status", "-w", "json"), "\"failed_components\":[\"" + BUNDLE);
+        assertThat(member.quoin("bundles")).containsPattern(BUNDLE + " +1.0.0 +failed +" + FAILURE);
         // The failure was there before, and is not this update's.
-        member.done("bundle", "update", "profiling");
+        member.quoin("bundle", "update", "profiling");
         assertThat(member.log().substring(logged).lines())
                 .allMatch(line -> line.startsWith("{\"level\":"))
                 .filteredOn(line -> line.contains("Error during instantiation"))

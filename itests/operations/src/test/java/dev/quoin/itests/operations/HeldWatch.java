@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
@@ -20,20 +21,20 @@ import io.grpc.stub.StreamObserver;
 final class HeldWatch implements StreamObserver<WatchResponse>, AutoCloseable {
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
 
-    private final LiveMember member;
+    private final Server member;
     private final ManagedChannel channel;
     private volatile long last;
     private volatile String complaint = "";
 
-    private HeldWatch(LiveMember member) {
+    private HeldWatch(Server member) {
         this.member = member;
-        this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.port())
+        this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.clientPort())
                 .usePlaintext()
                 .build();
     }
 
     /** Watches from now on. */
-    static HeldWatch on(LiveMember member) {
+    static HeldWatch on(Server member) {
         HeldWatch watch = new HeldWatch(member);
         WatchGrpc.newStub(watch.channel)
                 .watch(watch)
@@ -72,7 +73,7 @@ final class HeldWatch implements StreamObserver<WatchResponse>, AutoCloseable {
 
     /** Waits until it has seen each revision up to the member's present one; fails where it cannot. */
     void awaitPresent() {
-        long present = LiveCluster.status(member).getHeader().getRevision();
+        long present = Members.status(member).getHeader().getRevision();
         Await.that("the watch sees revision " + present)
                 .failFast(() -> assertThat(complaint).isEmpty())
                 .until(() -> last >= present);

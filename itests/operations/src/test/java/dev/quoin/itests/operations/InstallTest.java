@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,39 +28,39 @@ final class InstallTest {
     void aThirdPartysEngineIsInstalledUsedKeptAndUninstalled() throws IOException {
         // Longer than a socket's path may be.
         Path data = directory.resolve("a data directory " + "d".repeat(159));
-        try (LiveMember member = LiveMember.start(data, "--enable-v2")) {
+        try (Server member = Members.alone(data, "--enable-v2").startReady()) {
             Map<String, String> acknowledged = installAndSwitch(member);
-            member.done("bundle", "uninstall", "v2");
+            member.quoin("bundle", "uninstall", "v2");
             member.awaitAnswer("/v2/keys/", "404 page not found");
 
             member.kill();
             assertOnlyFilesAndTheSocket(data);
-            assertThat(member.quoin("status").text()).contains("is not running");
+            assertThat(member.tryQuoin("status").text()).contains("is not running");
             Output offline = Etcdutl.run("hashkv", data.toString());
             assertThat(offline.status()).as(offline.text()).isZero();
             // As after an upgrade that an installed bundle does not fit.
             Files.move(unresolvable(), data.resolve("quoin.bundles/old.jar"));
             member.restart();
 
-            assertThat(member.script("status").text()).containsPattern("backend +text");
+            assertThat(Members.script(member, "status").text()).containsPattern("backend +text");
             assertThat(member.log()).contains("the installed bundle com.example.old does not start");
-            assertThat(member.done("bundles"))
+            assertThat(member.quoin("bundles"))
                     .containsPattern(ENGINE + " +1.0.0 +running")
                     .containsPattern(CODEC + " +1.1.0 +running +yes")
                     .containsPattern("com.example.old .*unresolved")
                     .doesNotContain("dev.quoin.v2 ");
-            member.done("bundle", "uninstall", "com.example.old");
+            member.quoin("bundle", "uninstall", "com.example.old");
             refusesToUninstallTheEngineInUse(member);
 
-            member.done("backend", "switch", "xodus");
-            assertRefused(member.quoin("bundle", "uninstall", CODEC), "is required by " + ENGINE);
-            member.done("bundle", "uninstall", ENGINE);
-            member.done("bundle", "uninstall", CODEC);
-            assertThat(member.done("backend", "list")).doesNotContain("text");
-            member.done("bundle", "install", Repacked.original("v2").toString());
-            member.restart();
+            member.quoin("backend", "switch", "xodus");
+            assertRefused(member.tryQuoin("bundle", "uninstall", CODEC), "is required by " + ENGINE);
+            member.quoin("bundle", "uninstall", ENGINE);
+            member.quoin("bundle", "uninstall", CODEC);
+            assertThat(member.quoin("backend", "list")).doesNotContain("text");
+            member.quoin("bundle", "install", Repacked.original("v2").toString());
+            member.embedded().restart();
 
-            assertThat(member.done("bundles", "--all")).doesNotContain("com.example");
+            assertThat(member.quoin("bundles", "--all")).doesNotContain("com.example");
             assertThat(data.resolve("quoin.updates")).isEmptyDirectory();
             member.awaitAnswer("/v2/keys/", "\"action\":\"get\"");
             try (Load load = new Load(member)) {
@@ -72,20 +73,20 @@ final class InstallTest {
     }
 
     /** Returns what was acknowledged meanwhile. */
-    private Map<String, String> installAndSwitch(LiveMember member) throws IOException {
+    private Map<String, String> installAndSwitch(Server member) throws IOException {
         Path engine = ThirdParty.engine(directory, "1.0.0");
         Path codec = ThirdParty.codec(directory, "1.0.0");
         try (Load load = new Load(member)) {
             load.awaitMore(20);
-            assertThat(member.done("bundle", "install", engine.toString(), codec.toString()))
+            assertThat(member.quoin("bundle", "install", engine.toString(), codec.toString()))
                     .contains("installed " + ENGINE + " 1.0.0, " + CODEC + " 1.0.0");
             Files.delete(engine);
             Files.delete(codec);
-            assertThat(member.done("backend", "switch", "text")).contains("the active backend is text");
+            assertThat(member.quoin("backend", "switch", "text")).contains("the active backend is text");
             load.awaitMore(20);
             assertThat(load.unavailable()).isEmpty();
 
-            member.done(
+            member.quoin(
                     "bundle",
                     "update",
                     CODEC,
@@ -97,11 +98,11 @@ final class InstallTest {
         }
     }
 
-    private static void refusesToUninstallTheEngineInUse(LiveMember member) throws IOException {
-        assertRefused(member.quoin("bundle", "uninstall", ENGINE), "storage engine in use", "quoin backend switch");
-        assertThat(member.done("bundle", "stop", ENGINE)).contains("quoin bundle start " + ENGINE);
-        assertRefused(member.quoin("bundle", "uninstall", ENGINE), "may need " + ENGINE);
-        assertThat(member.done("bundle", "start", ENGINE)).contains("serving again");
+    private static void refusesToUninstallTheEngineInUse(Server member) throws IOException {
+        assertRefused(member.tryQuoin("bundle", "uninstall", ENGINE), "storage engine in use", "quoin backend switch");
+        assertThat(member.quoin("bundle", "stop", ENGINE)).contains("quoin bundle start " + ENGINE);
+        assertRefused(member.tryQuoin("bundle", "uninstall", ENGINE), "may need " + ENGINE);
+        assertThat(member.quoin("bundle", "start", ENGINE)).contains("serving again");
     }
 
     private static void assertOnlyFilesAndTheSocket(Path data) throws IOException {
@@ -112,41 +113,41 @@ final class InstallTest {
     }
 
     @Test
-    void whatCannotRunIsRefusedAndNothingStays(LiveMember member) throws IOException {
+    void whatCannotRunIsRefusedAndNothingStays(Server member) throws IOException {
         String codec = ThirdParty.codec(directory, "1.0.0").toString();
         Path broken = ThirdParty.pack(
                 directory, "com.example.broken", "1", Map.of("Bundle-Activator", "com.example.Absent"), Map.of());
         Path text = Files.writeString(directory.resolve("text.jar"), "text");
 
         assertRefused(
-                member.quoin(
+                member.tryQuoin(
                         "bundle", "install", ThirdParty.engine(directory, "1").toString()),
                 ENGINE + " cannot be resolved: missing package com.example.codec [1.0.0,2.0.0)");
         assertRefused(
-                member.quoin("bundle", "install", codec, unresolvable().toString()),
+                member.tryQuoin("bundle", "install", codec, unresolvable().toString()),
                 "missing package not.there, package nor.here; nothing was installed");
-        assertRefused(member.quoin("bundle", "install", codec, broken.toString()), "failed to start");
-        assertRefused(member.quoin("bundle", "install", codec, codec), "two of the jars");
-        assertRefused(member.quoin("bundle", "install", text.toString()), "is not a jar");
-        assertRefused(member.quoin("bundle", "install", text + ".absent"), "cannot read");
+        assertRefused(member.tryQuoin("bundle", "install", codec, broken.toString()), "failed to start");
+        assertRefused(member.tryQuoin("bundle", "install", codec, codec), "two of the jars");
+        assertRefused(member.tryQuoin("bundle", "install", text.toString()), "is not a jar");
+        assertRefused(member.tryQuoin("bundle", "install", text + ".absent"), "cannot read");
         assertRefused(
-                member.quoin("bundle", "install", Repacked.original("v3").toString()),
+                member.tryQuoin("bundle", "install", Repacked.original("v3").toString()),
                 "already installed",
                 "quoin bundle update v3");
 
-        assertThat(member.done("bundles", "--all")).doesNotContain("com.example");
+        assertThat(member.quoin("bundles", "--all")).doesNotContain("com.example");
         assertThat(member.data().resolve("quoin.bundles").toFile().list()).isNullOrEmpty();
     }
 
     @Test
-    void whatTheMemberNeedsIsNotUninstalled(LiveMember member) throws IOException {
+    void whatTheMemberNeedsIsNotUninstalled(Server member) throws IOException {
         for (String name : List.of("wal", "server", "auth", "endpoint", "operations")) {
-            assertRefused(member.quoin("bundle", "uninstall", name), "the member needs dev.quoin." + name);
+            assertRefused(member.tryQuoin("bundle", "uninstall", name), "the member needs dev.quoin." + name);
         }
-        assertRefused(member.quoin("bundle", "uninstall", "backend.xodus"), "storage engine in use");
-        assertRefused(member.quoin("bundle", "uninstall", "lib.xodus"), "required by dev.quoin.backend.xodus");
-        assertRefused(member.quoin("bundle", "uninstall", "org.apache.felix.scr"), "OSGi runtime");
-        assertThat(member.done("status")).containsPattern("state +serving");
+        assertRefused(member.tryQuoin("bundle", "uninstall", "backend.xodus"), "storage engine in use");
+        assertRefused(member.tryQuoin("bundle", "uninstall", "lib.xodus"), "required by dev.quoin.backend.xodus");
+        assertRefused(member.tryQuoin("bundle", "uninstall", "org.apache.felix.scr"), "OSGi runtime");
+        assertThat(member.quoin("status")).containsPattern("state +serving");
     }
 
     private Path unresolvable() throws IOException {

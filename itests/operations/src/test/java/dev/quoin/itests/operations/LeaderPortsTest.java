@@ -2,7 +2,9 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,11 +24,11 @@ final class LeaderPortsTest {
     @TempDir
     static Path directory;
 
-    private static LiveCluster cluster;
+    private static Cluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = LiveCluster.start(directory, ELECTION_MILLIS);
+        cluster = Members.startThree(directory, ELECTION_MILLIS);
     }
 
     @AfterAll
@@ -36,7 +38,7 @@ final class LeaderPortsTest {
 
     @Test
     void aLeaderTransfersLeadershipBeforeItsPortsCloseAndNoClientWaitsForWhatWasLost() throws IOException {
-        try (Load load = new Load(cluster.members().toArray(LiveMember[]::new))) {
+        try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.awaitMore(500);
             // The first ones wait for classes to be loaded.
             load.longestAnswerMillis();
@@ -46,7 +48,7 @@ final class LeaderPortsTest {
             }
             nothingIsLost(load);
             assertThat(load.unavailable()).noneMatch(text -> text.contains("timed out"));
-            for (LiveMember member : cluster.members()) {
+            for (Server member : cluster.members()) {
                 assertThat(member.log()).doesNotContain("the leader's peer URLs refuse connections");
             }
             System.out.println("longest wait for an answer: " + load.longestAnswerMillis() + " ms");
@@ -55,7 +57,7 @@ final class LeaderPortsTest {
 
     @Test
     void aLeaderTransfersLeadershipBeforeItBeginsAgain() throws IOException {
-        try (Load load = new Load(cluster.members().toArray(LiveMember[]::new))) {
+        try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.awaitMore(50);
             updateLeader(load, "wal", "9.0.0");
             nothingIsLost(load);
@@ -64,9 +66,9 @@ final class LeaderPortsTest {
 
     /** Updates a bundle of the leader, in whose log the leadership transfer must have come to its end by then. */
     private static void updateLeader(Load load, String name, String version) throws IOException {
-        LiveMember leader = cluster.leader();
+        Server leader = cluster.leader();
         long transfers = transfers(leader);
-        leader.done(
+        leader.quoin(
                 "bundle",
                 "update",
                 name,
@@ -75,7 +77,7 @@ final class LeaderPortsTest {
         assertThat(transfers(leader)).isEqualTo(transfers + 1);
     }
 
-    private static long transfers(LiveMember member) throws IOException {
+    private static long transfers(Server member) throws IOException {
         return member.log()
                 .lines()
                 .filter(line -> line.contains("leadership transfer finished"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -53,9 +54,9 @@ final class Load implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closed;
 
-    Load(LiveMember... members) {
-        for (LiveMember member : members) {
-            channels.add(NettyChannelBuilder.forAddress("127.0.0.1", member.port())
+    Load(Server... members) {
+        for (Server member : members) {
+            channels.add(NettyChannelBuilder.forAddress("127.0.0.1", member.clientPort())
                     .usePlaintext()
                     .build());
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class MissingClassTest {
     @TempDir
     private Path directory;
 
-    private LiveMember member;
+    private Server member;
 
     @AfterEach
     void stop() {
@@ -30,18 +31,21 @@ final class MissingClassTest {
 
     @Test
     void aLoginFailsUntilTheLibraryIsReverted() throws IOException {
-        start("--bcrypt-cost=4");
-        member.etcdctl("user", "add", "root:r");
-        member.etcdctl("user", "grant-role", "root", "root");
-        assertThat(member.etcdctl("auth", "enable")).contains("Authentication Enabled");
+        member = Members.alone(directory.resolve("data"), "--bcrypt-cost=4")
+                .embedded()
+                .startReady();
+        member.print("put", "k", "kept");
+        member.tryPrint("user", "add", "root:r");
+        member.tryPrint("user", "grant-role", "root", "root");
+        assertThat(member.tryPrint("auth", "enable")).contains("Authentication Enabled");
         updateWithout("BCryptOpenBSDProtocol", "at.favre.lib.bcrypt", "bcrypt");
 
-        assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(FAILED);
+        assertThat(member.tryPrint("--user=root:r", "get", "k")).contains(FAILED);
 
         Await.that("the cause is logged").until(() -> member.log().contains("NoClassDefFoundError"));
         assertThat(member.log()).doesNotContain("Exception in thread");
-        member.done("bundle", "revert", "at.favre.lib.bcrypt");
-        assertThat(member.etcdctl("--user=root:r", "get", "k")).contains("kept");
+        member.quoin("bundle", "revert", "at.favre.lib.bcrypt");
+        assertThat(member.tryPrint("--user=root:r", "get", "k")).contains("kept");
     }
 
     @Tag("long")
@@ -52,12 +56,12 @@ final class MissingClassTest {
     })
     void aRangeOrCompactionFailsAndTheMemberServes(String lost, String command, String error) throws IOException {
         start();
-        member.etcdctl("put", "k", "kept again");
+        member.tryPrint("put", "k", "kept again");
         updateWithout(lost, "mvcc", "mvcc");
 
-        assertThat(member.etcdctl(command.split(" "))).contains(error);
+        assertThat(member.tryPrint(command.split(" "))).contains(error);
 
-        assertThat(member.etcdctl("get", "k")).contains("kept again");
+        assertThat(member.tryPrint("get", "k")).contains("kept again");
     }
 
     /** A read that stayed open would hold the compaction back. */
@@ -66,16 +70,16 @@ final class MissingClassTest {
     void aFailedReadReleasesItsRevision() throws IOException {
         start();
         updateWithout("PinnedRange.Pass", "mvcc", "mvcc");
-        String endpoint = "--endpoints=127.0.0.1:" + member.port();
+        String endpoint = "--endpoints=127.0.0.1:" + member.clientPort();
         assertThat(Etcdctl.run("\nget k --prefix\n\n\n", endpoint, "--command-timeout=60s", "txn")
                         .text())
                 .contains(FAILED);
         // The endpoint or the server reports it, whichever is on the stack of the thread that reads.
-        assertThat(member.etcdctl("get", "--prefix", "--limit=1", "k"))
+        assertThat(member.tryPrint("get", "--prefix", "--limit=1", "k"))
                 .containsAnyOf(FAILED, "the service failed; see the member's log");
-        member.etcdctl("put", "k", "later");
+        member.tryPrint("put", "k", "later");
 
-        assertThat(member.etcdctl("compact", "--physical", "3")).contains("compacted revision 3");
+        assertThat(member.tryPrint("compact", "--physical", "3")).contains("compacted revision 3");
     }
 
     @Tag("long")
@@ -96,7 +100,7 @@ final class MissingClassTest {
         updateWithout(lost, bundle, bundle);
 
         for (int i = 0; i < 30 && !member.log().contains("the member stops"); i++) {
-            member.etcdctl("--command-timeout=2s", "--dial-timeout=2s", "put", "other", "v");
+            member.tryPrint("--command-timeout=2s", "--dial-timeout=2s", "put", "other", "v");
         }
 
         Await.that("the process ends").until(() -> !member.isAlive());
@@ -105,16 +109,16 @@ final class MissingClassTest {
                 .resolve("quoin.updates")
                 .resolve(Repacked.original(bundle).getFileName()));
         member.restart();
-        assertThat(member.etcdctl("get", "k")).contains("kept");
+        assertThat(member.tryPrint("get", "k")).contains("kept");
     }
 
     private void start(String... flags) throws IOException {
-        member = LiveMember.start(directory.resolve("data"), flags);
-        member.etcdctl("put", "k", "kept");
+        member = Members.alone(directory.resolve("data"), flags).startReady();
+        member.tryPrint("put", "k", "kept");
     }
 
     private void updateWithout(String lost, String bundle, String artifact) throws IOException {
         Path jar = Repacked.without(".*/" + lost + ".class", artifact, "9.0.0", directory);
-        member.done("bundle", "update", bundle, jar.toString());
+        member.quoin("bundle", "update", bundle, jar.toString());
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ final class NettyUpdateTest {
 
     @Test
     void everyBundleOfNettyIsUpdatedAndStaysSoAfterARestart() throws IOException {
-        try (LiveMember member = LiveMember.start(directory.resolve("data"))) {
+        try (Server member = Members.alone(directory.resolve("data")).startReady()) {
             long pid = member.pid();
             try (Load load = new Load(member)) {
                 load.awaitMore(50);
@@ -50,7 +51,7 @@ final class NettyUpdateTest {
             member.restart();
             assertThat(versions(member)).hasSize(BUNDLES.size()).allMatch(line -> line.contains(VERSION));
 
-            member.done("bundle", "revert", "io.netty.common");
+            member.quoin("bundle", "revert", "io.netty.common");
             member.awaitReady();
             assertThat(versions(member))
                     .filteredOn(line -> !line.contains(VERSION))
@@ -61,10 +62,10 @@ final class NettyUpdateTest {
         }
     }
 
-    private void update(LiveMember member, String name) throws IOException {
+    private void update(Server member, String name) throws IOException {
         Path jar = Repacked.version("netty-" + name, VERSION, directory);
-        try (OpenPort port = new OpenPort(member.port())) {
-            String text = member.done("bundle", "update", "io.netty." + name, jar.toString());
+        try (OpenPort port = new OpenPort(member.clientPort())) {
+            String text = member.quoin("bundle", "update", "io.netty." + name, jar.toString());
             // For a person who reads the report; how long it takes is the machine's.
             System.out.println(text + name + ": the port was closed for " + port.longestMillis() + " ms");
         }
@@ -72,8 +73,8 @@ final class NettyUpdateTest {
                 .anyMatch(line -> line.startsWith("io.netty." + name + " ") && line.contains(VERSION));
     }
 
-    private static List<String> versions(LiveMember member) throws IOException {
-        return member.done("bundles", "--all")
+    private static List<String> versions(Server member) throws IOException {
+        return member.quoin("bundles", "--all")
                 .lines()
                 .filter(line -> line.startsWith("io.netty."))
                 .toList();

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,28 +28,29 @@ final class OptionalBundlesTest {
         "proxy,,",
         "settings,,"
     })
-    void isStoppedStartedAndUpdated(String name, String path, String answer, LiveMember member) throws IOException {
+    void isStoppedStartedAndUpdated(String name, String path, String answer, Server member) throws IOException {
         try (Load load = new Load(member);
                 HeldWatch watch = HeldWatch.on(member);
-                OpenPort port = new OpenPort(member.port())) {
+                OpenPort port = new OpenPort(member.clientPort())) {
             load.awaitMore(10);
 
-            assertThat(member.done("bundle", "stop", name)).doesNotContain("not serving");
-            assertThat(member.done("status")).containsPattern("state +serving");
+            assertThat(member.quoin("bundle", "stop", name)).doesNotContain("not serving");
+            assertThat(member.quoin("status")).containsPattern("state +serving");
             if (path != null) {
                 member.awaitAnswer(path, "temporarily unavailable: dev.quoin." + name + " is not running");
             }
-            member.done("bundle", "start", name);
-            member.done(
+            member.quoin("bundle", "start", name);
+            member.quoin(
                     "bundle",
                     "update",
                     name,
                     Repacked.version(name, VERSION, directory).toString());
-            assertThat(member.done("bundles")).containsPattern("dev.quoin." + name + " +" + VERSION + " +running +yes");
+            assertThat(member.quoin("bundles"))
+                    .containsPattern("dev.quoin." + name + " +" + VERSION + " +running +yes");
             if (path != null) {
                 member.awaitAnswer(path, answer);
             }
-            member.done("bundle", "revert", name);
+            member.quoin("bundle", "revert", name);
 
             load.awaitMore(10);
             watch.awaitPresent();

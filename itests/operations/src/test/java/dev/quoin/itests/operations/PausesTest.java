@@ -3,6 +3,8 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,8 +79,8 @@ final class PausesTest {
                 | bundle | update ms | back and caught up ms | port closed ms | longest without a write ms | longest call ms |
                 |---|---|---|---|---|---|
                 """);
-        try (LiveCluster cluster = LiveCluster.start(directory);
-                Load load = new Load(cluster.members().toArray(LiveMember[]::new))) {
+        try (Cluster cluster = Members.startThree(directory);
+                Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.fill(KEYS);
             for (int written = 0; written < WRITES_BEFORE; written += WRITES_AT_ONCE) {
                 load.awaitMore(WRITES_AT_ONCE);
@@ -98,15 +100,15 @@ final class PausesTest {
         System.out.println(table);
     }
 
-    private String update(LiveCluster cluster, Load load, String name) throws IOException {
-        LiveMember leader = cluster.leader();
-        LiveMember other = cluster.members().stream()
+    private String update(Cluster cluster, Load load, String name) throws IOException {
+        Server leader = cluster.leader();
+        Server other = cluster.members().stream()
                 .filter(member -> member != leader)
                 .findFirst()
                 .orElseThrow();
         Path jar = Repacked.version(LIBRARIES.getOrDefault(name, name), VERSION, directory);
         String symbolicName = LIBRARIES.containsKey(name) ? name : "dev.quoin." + name;
-        try (OpenPort port = new OpenPort(leader.port());
+        try (OpenPort port = new OpenPort(leader.clientPort());
                 AdminCalls admin = new AdminCalls(leader)) {
             load.longestWithoutWriteMillis();
             load.longestAnswerMillis();
@@ -114,13 +116,12 @@ final class PausesTest {
             String took = admin.updateOrLoseConnection(name, jar)
                     .map(end -> Long.toString(end.getElapsedMillis()))
                     .orElse("");
-            long reached = LiveCluster.status(other).getRaftAppliedIndex();
-            Await.that("it has caught up")
-                    .until(() -> LiveCluster.status(leader).getRaftAppliedIndex() >= reached);
+            long reached = Members.status(other).getRaftAppliedIndex();
+            Await.that("it has caught up").until(() -> Members.status(leader).getRaftAppliedIndex() >= reached);
             long caughtUp = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
             load.awaitMore(20);
             leader.awaitReady();
-            assertThat(leader.done("bundles", "--all").lines())
+            assertThat(leader.quoin("bundles", "--all").lines())
                     .anyMatch(line -> line.startsWith(symbolicName + " ") && line.contains(VERSION));
             return "| `%s` | %s | %d | %d | %d | %d |%n"
                     .formatted(

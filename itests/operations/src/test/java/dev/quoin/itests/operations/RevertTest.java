@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ final class RevertTest {
 
     @Test
     void anUpdateSurvivesARestartAndIsReverted() throws IOException {
-        try (LiveMember member = LiveMember.start(directory.resolve("data"))) {
+        try (Server member = Members.alone(directory.resolve("data")).startReady()) {
             Map<String, String> before = update(member);
             member.restart();
             try (Load load = new Load(member);
@@ -38,14 +39,14 @@ final class RevertTest {
                 }
                 load.awaitMore(20);
 
-                assertThat(member.done("bundle", "update", "v3")).contains(VERSION + " was replaced by " + VERSION);
+                assertThat(member.quoin("bundle", "update", "v3")).contains(VERSION + " was replaced by " + VERSION);
                 assertThat(admin.bundle("v3"))
                         .returns(VERSION, Bundle::getVersion)
                         .returns(true, Bundle::getUpdated);
                 load.awaitMore(20);
 
                 for (String name : BUNDLES) {
-                    member.done("bundle", "revert", name);
+                    member.quoin("bundle", "revert", name);
                     Bundle own = admin.bundle(name);
                     assertThat(own.getVersion()).startsWith("0.1.0");
                     assertThat(own.getUpdated()).isFalse();
@@ -62,7 +63,7 @@ final class RevertTest {
     }
 
     /** Returns what was acknowledged meanwhile. */
-    private Map<String, String> update(LiveMember member) throws IOException {
+    private Map<String, String> update(Server member) throws IOException {
         try (Load load = new Load(member);
                 AdminCalls admin = new AdminCalls(member)) {
             load.awaitMore(20);

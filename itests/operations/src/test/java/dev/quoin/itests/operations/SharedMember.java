@@ -1,5 +1,6 @@
 package dev.quoin.itests.operations;
 
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,10 +11,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Hands one {@link LiveMember} to all test classes that leave it as they found it. */
+/** Hands one {@link Server} to all test classes that leave it as they found it. */
 final class SharedMember implements ParameterResolver {
 
-    private record Running(Path directory, LiveMember member) implements AutoCloseable {
+    private record Running(Path directory, Server member) implements AutoCloseable {
         @Override
         public void close() throws IOException {
             member.close();
@@ -27,11 +28,11 @@ final class SharedMember implements ParameterResolver {
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == LiveMember.class;
+        return parameter.getParameter().getType() == Server.class;
     }
 
     @Override
-    public LiveMember resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    public Server resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
                 .getOrComputeIfAbsent(Running.class, key -> start(), Running.class)
@@ -41,7 +42,9 @@ final class SharedMember implements ParameterResolver {
     private static Running start() {
         try {
             Path directory = Files.createTempDirectory("shared-member-");
-            return new Running(directory, LiveMember.start(directory.resolve("data"), "--enable-v2"));
+            return new Running(
+                    directory,
+                    Members.alone(directory.resolve("data"), "--enable-v2").startReady());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

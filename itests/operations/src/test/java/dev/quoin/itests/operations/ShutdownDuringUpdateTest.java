@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +21,13 @@ final class ShutdownDuringUpdateTest {
     @TempDir
     private Path directory;
 
-    private LiveMember member;
+    private Server member;
 
-    @BeforeEach
-    void start() throws IOException {
-        member = LiveMember.start(directory.resolve("data"), "--bcrypt-cost=4");
-        member.etcdctl("put", "k", "kept");
-        member.done("bundle", "install", pack("com.example.pause", "PauseUntilShutdown"));
+    private void start(boolean embedded) throws IOException {
+        member = Members.alone(directory.resolve("data"), "--bcrypt-cost=4");
+        (embedded ? member.embedded() : member).startReady();
+        member.tryPrint("put", "k", "kept");
+        member.quoin("bundle", "install", pack("com.example.pause", "PauseUntilShutdown"));
     }
 
     @AfterEach
@@ -38,37 +39,41 @@ final class ShutdownDuringUpdateTest {
     @ParameterizedTest
     @CsvSource({"auth, auth, false", "auth, auth, true", "at.favre.lib.bcrypt, bcrypt, true"})
     void anUpdateIsDiscarded(String bundle, String artifact, boolean authentication) throws IOException {
+        start(true);
         if (authentication) {
-            member.etcdctl("user", "add", "root:r");
-            member.etcdctl("user", "grant-role", "root", "root");
-            assertThat(member.etcdctl("auth", "enable")).contains("Authentication Enabled");
+            member.tryPrint("user", "add", "root:r");
+            member.tryPrint("user", "grant-role", "root", "root");
+            assertThat(member.tryPrint("auth", "enable")).contains("Authentication Enabled");
         }
         Path jar = Repacked.unresolvable(artifact, "9.0.0", directory);
 
         terminateDuring("bundle", "update", bundle, jar.toString());
 
-        assertThat(member.done("bundles", "--all")).doesNotContain("9.0.0");
-        assertThat(member.etcdctl("--user=root:r", "get", "k")).contains("kept");
+        assertThat(member.quoin("bundles", "--all")).doesNotContain("9.0.0");
+        assertThat(member.tryPrint("--user=root:r", "get", "k")).contains("kept");
     }
 
+    /** A process, so that the shutdown comes from SIGTERM. */
     @Test
     void anInstallationIsDiscarded() throws IOException {
+        start(false);
         terminateDuring("bundle", "install", pack("com.example.untried", "NotThere"));
 
-        assertThat(member.done("bundles", "--all")).doesNotContain("com.example.untried");
+        assertThat(member.quoin("bundles", "--all")).doesNotContain("com.example.untried");
     }
 
-    /** Sends SIGTERM in the middle of a command, and starts the member again. */
+    /** Stops the member in the middle of a command, and starts it again. */
     private void terminateDuring(String... command) throws IOException {
-        CompletableFuture<Output> result = CompletableFuture.supplyAsync(() -> member.quoin(command));
-        Await.that("the operation is paused").until(() -> member.log().contains("the operation is paused"));
+        CompletableFuture<Output> result = CompletableFuture.supplyAsync(() -> member.tryQuoin(command));
+        Await.that("the operation is paused")
+                .until(() -> Files.exists(member.data().resolve("paused")));
+        int logged = member.log().length();
 
         assertThat(member.stop()).as(member.log()).isZero();
 
-        String log = member.log();
-        assertThat(log.substring(log.indexOf("received signal")))
+        assertThat(member.log().substring(logged))
                 .doesNotContain("failed to start the member", "ready to serve", "the member failed");
-        member.restart();
+        member.embedded().restart();
         assertThat(result.join().status()).as(result.join().text()).isEqualTo(1);
     }
 

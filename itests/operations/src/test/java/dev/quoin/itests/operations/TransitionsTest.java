@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -29,13 +30,12 @@ final class TransitionsTest {
     private Path directory;
 
     @Test
-    void aMemberWithoutAQuorumSaysSoAndItsClientsWaitOrFailOver(LiveMember serving) throws IOException {
+    void aMemberWithoutAQuorumSaysSoAndItsClientsWaitOrFailOver(Server serving) throws IOException {
         try (Cluster cluster = Cluster.of(
                 directory,
                 List.of(Kind.QUOIN, Kind.QUOIN),
-                member -> member.flags("--enable-v2", "--enable-console"))) {
-            LiveMember first = new LiveMember(cluster.member(0));
-            cluster.member(0).launch();
+                member -> member.embedded().flags("--enable-v2", "--enable-console"))) {
+            Server first = cluster.member(0).launch();
             first.awaitAnswer("/readyz", "the member is starting: " + WAITS);
             CompletableFuture<String> v3 = send(first, "/v3/kv/range", "{\"key\":\"aw==\",\"serializable\":true}");
             CompletableFuture<String> v2 = send(first, "/v2/keys/", "");
@@ -46,7 +46,7 @@ final class TransitionsTest {
             assertThat(get(first, "/metrics")).contains("\nquoin_server_ready 0\n");
             assertThat(get(first, "/console/")).startsWith("200 ");
             assertThat(get(first, "/console/api/session")).startsWith("503 ").contains(WAITS);
-            Await.that("the status").until(() -> first.quoin("status").text().contains(WAITS));
+            Await.that("the status").until(() -> first.tryQuoin("status").text().contains(WAITS));
             for (int i = 0; i < 4; i++) {
                 assertThat(put("k", first, serving).text()).isEqualTo("OK\n");
             }
@@ -60,7 +60,7 @@ final class TransitionsTest {
     }
 
     @Test
-    void aBundlesWatchesEndWhenTheyThrowAndWhenItStops(LiveMember member) throws IOException {
+    void aBundlesWatchesEndWhenTheyThrowAndWhenItStops(Server member) throws IOException {
         String component = """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="careless" init="1" immediate="true">
                   <implementation class="com.example.careless.CarelessWatcher"/>
@@ -76,21 +76,21 @@ final class TransitionsTest {
                         "Service-Component", "OSGI-INF/careless.xml"),
                 Map.of("OSGI-INF/careless.xml", component));
         awaitWatchers(member, 0);
-        member.done("bundle", "install", jar.toString());
+        member.quoin("bundle", "install", jar.toString());
         try {
             awaitWatchers(member, 2);
             assertThat(put("fails", member).text()).isEqualTo("OK\n");
             awaitWatchers(member, 1);
             assertThat(member.log()).containsPattern("callback failed.*com.example.careless");
         } finally {
-            member.done("bundle", "uninstall", "com.example.careless");
+            member.quoin("bundle", "uninstall", "com.example.careless");
         }
         assertThat(get(member, "/metrics")).contains(watchers(0));
         assertThat(put("forgotten", member).text()).isEqualTo("OK\n");
     }
 
     @Test
-    void aRestartedBundlesServicesWorkAsSoonAsTheyAreRegistered(LiveMember member) throws IOException {
+    void aRestartedBundlesServicesWorkAsSoonAsTheyAreRegistered(Server member) throws IOException {
         String component = """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="eager" immediate="true">
                   <implementation class="com.example.eager.EagerCaller"/>
@@ -109,24 +109,24 @@ final class TransitionsTest {
                 "1.0.0",
                 Map.of("DynamicImport-Package", "*", "Service-Component", "OSGI-INF/eager.xml"),
                 Map.of("OSGI-INF/eager.xml", component));
-        member.done("bundle", "install", jar.toString());
+        member.quoin("bundle", "install", jar.toString());
         try {
             member.awaitAnswer("/eager", "3 calls");
-            member.done("bundle", "stop", "v3");
-            member.done("bundle", "start", "v3");
+            member.quoin("bundle", "stop", "v3");
+            member.quoin("bundle", "start", "v3");
             member.awaitAnswer("/eager", "5 calls");
-            member.done("bundle", "update", "operations");
+            member.quoin("bundle", "update", "operations");
             member.awaitAnswer("/eager", "6 calls");
 
             assertThat(get(member, "/eager").lines().skip(1)).containsOnly("api OK", "member OK", "operations OK");
         } finally {
-            member.done("bundle", "uninstall", "com.example.eager");
+            member.quoin("bundle", "uninstall", "com.example.eager");
         }
     }
 
     /** {@code peer} and {@code auth} need {@code env} too, and may be back later than the member's other dependencies. */
     @Test
-    void theMemberWaitsUntilAStartedBundleHasBroughtBackAllServices(LiveMember member) throws IOException {
+    void theMemberWaitsUntilAStartedBundleHasBroughtBackAllServices(Server member) throws IOException {
         String component = """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="start" immediate="true">
                   <implementation class="com.example.eager.StartObserver"/>
@@ -146,20 +146,20 @@ final class TransitionsTest {
                 "1.0.0",
                 Map.of("DynamicImport-Package", "*", "Service-Component", "OSGI-INF/start.xml"),
                 Map.of("OSGI-INF/start.xml", component));
-        member.done("bundle", "install", jar.toString());
+        member.quoin("bundle", "install", jar.toString());
         try {
             assertThat(get(member, "/start")).isEqualTo("200 free");
-            member.done("bundle", "stop", "env");
-            assertThat(member.done("bundle", "start", "env")).contains("the member is serving again");
+            member.quoin("bundle", "stop", "env");
+            assertThat(member.quoin("bundle", "start", "env")).contains("the member is serving again");
 
             assertThat(get(member, "/start")).isEqualTo("200 waiting");
         } finally {
-            member.done("bundle", "uninstall", "com.example.eager");
+            member.quoin("bundle", "uninstall", "com.example.eager");
         }
     }
 
     @Test
-    void aFilterThatThrowsOrHangsRefusesItsCallsAndCanBeRemoved(LiveMember member) throws IOException {
+    void aFilterThatThrowsOrHangsRefusesItsCallsAndCanBeRemoved(Server member) throws IOException {
         String component = """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="broken">
                   <implementation class="com.example.broken.BrokenFilter"/>
@@ -172,19 +172,19 @@ final class TransitionsTest {
                 "1.0.0",
                 Map.of("Import-Package", "dev.quoin.api.filter", "Service-Component", "OSGI-INF/broken.xml"),
                 Map.of("OSGI-INF/broken.xml", component));
-        member.done("bundle", "install", jar.toString());
+        member.quoin("bundle", "install", jar.toString());
         try {
             assertThat(put("k", member).text()).contains("code = Internal", "BrokenFilter failed");
             assertThat(send(member, "/v3/kv/range", "{\"key\":\"aw==\"}").join())
                     .contains("BrokenFilter did not answer in time");
             assertThat(get(member, "/readyz")).startsWith("200 ");
-            member.done("status");
+            member.quoin("status");
         } finally {
-            member.done("bundle", "uninstall", "com.example.broken");
+            member.quoin("bundle", "uninstall", "com.example.broken");
         }
         assertThat(put("k", member).text()).isEqualTo("OK\n");
         Await.that("the filter's threads end")
-                .until(() -> member.threads().stream().noneMatch(name -> name.startsWith("quoin-filter")));
+                .until(() -> Members.threads(member).stream().noneMatch(name -> name.startsWith("quoin-filter")));
     }
 
     @Test
@@ -210,8 +210,10 @@ final class TransitionsTest {
                 "1.0.0",
                 Map.of("DynamicImport-Package", "*", "Service-Component", "OSGI-INF/filter.xml,OSGI-INF/probe.xml"),
                 Map.of("OSGI-INF/filter.xml", component, "OSGI-INF/probe.xml", probe));
-        try (LiveMember own = LiveMember.start(directory.resolve("data"), "--enable-console")) {
-            own.done("bundle", "install", jar.toString());
+        try (Server own = Members.alone(directory.resolve("data"), "--enable-console")
+                .embedded()
+                .startReady()) {
+            own.quoin("bundle", "install", jar.toString());
 
             assertThat(get(own, "/probe").substring("200 ".length()).lines())
                     .containsExactly(
@@ -235,14 +237,14 @@ final class TransitionsTest {
     }
 
     /** With Go's client, which spreads its calls over the endpoints that are ready. */
-    private static Output put(String key, LiveMember... members) throws IOException {
+    private static Output put(String key, Server... members) throws IOException {
         List<String> endpoints = List.of(members).stream()
-                .map(member -> "127.0.0.1:" + member.port())
+                .map(member -> "127.0.0.1:" + member.clientPort())
                 .toList();
         return Etcdctl.run("", "--endpoints=" + String.join(",", endpoints), "--command-timeout=30s", "put", key, "v");
     }
 
-    private static void awaitWatchers(LiveMember member, int count) throws IOException {
+    private static void awaitWatchers(Server member, int count) throws IOException {
         member.awaitAnswer("/metrics", watchers(count));
     }
 
@@ -250,14 +252,14 @@ final class TransitionsTest {
         return "\netcd_debugging_mvcc_watcher_total " + count + "\n";
     }
 
-    private String get(LiveMember member, String path) {
+    private String get(Server member, String path) {
         return send(member, path, "").join();
     }
 
     /** Status and body. */
-    private CompletableFuture<String> send(LiveMember member, String path, String body) {
+    private CompletableFuture<String> send(Server member, String path, String body) {
         HttpRequest request =
-                Http.request(body.isEmpty() ? "GET" : "POST", "http://127.0.0.1:" + member.port() + path, body);
+                Http.request(body.isEmpty() ? "GET" : "POST", "http://127.0.0.1:" + member.clientPort() + path, body);
         return Http.CLIENT
                 .sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .thenApply(response -> response.statusCode() + " " + response.body());

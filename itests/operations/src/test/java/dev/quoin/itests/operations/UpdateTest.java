@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,12 +23,12 @@ final class UpdateTest {
     @TempDir
     Path directory;
 
-    private LiveMember member;
+    private Server member;
     private Load load;
 
     @BeforeEach
     void start() throws IOException {
-        member = LiveMember.start(directory.resolve("data"));
+        member = Members.alone(directory.resolve("data")).startReady();
         load = new Load(member);
         load.awaitMore(50);
     }
@@ -39,7 +40,7 @@ final class UpdateTest {
     }
 
     private String update(String name) throws IOException {
-        String text = member.done(
+        String text = member.quoin(
                 "bundle",
                 "update",
                 name,
@@ -49,7 +50,7 @@ final class UpdateTest {
     }
 
     private String bundle(String name) throws IOException {
-        return member.done("bundles")
+        return member.quoin("bundles")
                 .lines()
                 .filter(line -> line.startsWith("dev.quoin." + name + " "))
                 .findFirst()
@@ -64,8 +65,8 @@ final class UpdateTest {
 
     @Test
     void edgesAreUpdatedWhileThePortAndTheStreamsOfOthersStayOpen() throws IOException {
-        try (OpenPort port = new OpenPort(member.port())) {
-            try (KeptConnection pages = new KeptConnection(member.port())) {
+        try (OpenPort port = new OpenPort(member.clientPort())) {
+            try (KeptConnection pages = new KeptConnection(member.clientPort())) {
                 assertThat(pages.ask()).contains("200 OK");
                 update("v3");
                 assertThat(pages.ask()).contains("200 OK");
@@ -87,7 +88,7 @@ final class UpdateTest {
 
     @Test
     void partsOfTheMemberAreUpdatedByItsOrderlyRestart() throws IOException {
-        try (OpenPort port = new OpenPort(member.port())) {
+        try (OpenPort port = new OpenPort(member.clientPort())) {
             for (String name : Extent.of(List.of("wal", "server"), List.of("backend.xodus", "peer"))) {
                 assertThat(update(name)).contains("is serving again");
                 assertThat(bundle(name)).contains(VERSION, "running", "yes");
@@ -106,7 +107,7 @@ final class UpdateTest {
     @MethodSource("closing")
     void whoClosesThePortOpensItAgainInTheSameProcess(String name) throws IOException {
         long pid = member.pid();
-        try (OpenPort port = new OpenPort(member.port())) {
+        try (OpenPort port = new OpenPort(member.clientPort())) {
             String text = update(name);
             // For a person who reads the report; how long it takes is the machine's.
             System.out.println(text + name + ": the port was closed for " + port.longestMillis() + " ms");

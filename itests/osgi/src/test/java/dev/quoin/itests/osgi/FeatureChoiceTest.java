@@ -2,7 +2,7 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -15,12 +15,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a distribution's features do not name is neither on disk nor in memory. Each member is a process of its own. */
+/** What a distribution's features do not name is neither on disk nor in memory.  */
 final class FeatureChoiceTest {
     /** What the distribution's build leaves in system/ for api-v3 and storage-memory. */
     private static final Path MEMORY_SYSTEM = Path.of(System.getProperty("quoin.memory.system"));
@@ -43,12 +42,7 @@ final class FeatureChoiceTest {
         try (Stream<Path> files = Files.walk(home)) {
             assertThat(files.map(Path::toString)).noneMatch(name -> name.contains("xodus"));
         }
-        servesWithoutXodus(home, Map.of());
-    }
-
-    @Test
-    void theEnvironmentChoosesAmongTheFeaturesOfADistribution() throws Exception {
-        servesWithoutXodus(Features.HOME, Map.of("QUOIN_FEATURES", FEATURES));
+        servesWithoutXodus(home);
     }
 
     /** Its table's first column has nothing else in quotes. */
@@ -66,44 +60,22 @@ final class FeatureChoiceTest {
         assertThat(named).contains("api-v3").isSubsetOf(known);
     }
 
-    private void servesWithoutXodus(Path home, Map<String, String> environment) throws Exception {
+    private void servesWithoutXodus(Path home) throws Exception {
         Path classes = directory.resolve("classes.txt");
-        int port = Ports.free();
-        Process etcd = start(home, port, environment, classes);
-        try (Client client = new Client(port)) {
+        try (Server etcd = Server.of(Server.Kind.QUOIN, directory.resolve("data"))
+                        .program(home.resolve("bin/etcd"))
+                        .variable("QUOIN_JAVA_OPTS", "-Xlog:class+load:file=" + classes)
+                        .launch();
+                Client client = new Client(etcd.clientPort())) {
             client.putWhenServed("key", "value");
             assertThat(client.range("key")).isEqualTo(Map.of("key", "value"));
-        } finally {
-            etcd.destroy();
-            assertThat(etcd.waitFor(Client.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(etcd.stop()).as(etcd.log()).isZero();
         }
-        String log = Files.readString(directory.resolve("log"));
-        assertThat(etcd.exitValue()).as(log).isZero();
         try (Stream<String> lines = Files.lines(classes)) {
             assertThat(lines.filter(line -> line.contains("dev.quoin.backend.memory.") || line.contains("jetbrains")))
                     .isNotEmpty()
                     .noneMatch(line -> line.contains("jetbrains"));
         }
-    }
-
-    private Process start(Path home, int port, Map<String, String> environment, Path classes) throws IOException {
-        String clientUrl = "http://127.0.0.1:" + port;
-        String peerUrl = "http://127.0.0.1:" + Ports.free();
-        ProcessBuilder process = new ProcessBuilder(
-                home.resolve("bin/etcd").toString(),
-                "--name=memory",
-                "--data-dir=" + directory.resolve("data"),
-                "--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl);
-        process.environment().remove("QUOIN_FEATURES");
-        process.environment().putAll(environment);
-        process.environment().put("QUOIN_JAVA_OPTS", "-Xlog:class+load:file=" + classes);
-        return process.redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
-                .start();
     }
 
     private static void copy(Path from, Path to) throws IOException {

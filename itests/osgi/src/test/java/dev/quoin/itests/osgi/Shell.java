@@ -1,6 +1,7 @@
 package dev.quoin.itests.osgi;
 
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Starts;
 import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ final class Shell {
         environment.put("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrl);
         environment.put("ETCD_INITIAL_CLUSTER", "default=" + peerUrl);
         environment.put("ETCDCTL_ENDPOINTS", clientUrl);
-        Process process = shell.start();
+        Process process = Starts.counted(shell).start();
         boolean ended = process.waitFor(SECONDS_MAX, TimeUnit.SECONDS);
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();

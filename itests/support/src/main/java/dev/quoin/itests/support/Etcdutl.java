@@ -2,10 +2,8 @@ package dev.quoin.itests.support;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
-/** The distribution's {@code bin/etcdutl}. */
+/** The commands of the distribution's {@code etcdutl}, called in this JVM; see {@link Tools}. */
 public final class Etcdutl {
 
     private Etcdutl() {}
@@ -17,9 +15,6 @@ public final class Etcdutl {
 
     /** Runs a command; what it printed, and how it ended. */
     public static Output run(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Distribution.program("etcdutl").toString());
-        command.addAll(List.of(arguments));
-        return Program.run(new ProcessBuilder(command), "");
+        return Tools.etcdutl(arguments);
     }
 }

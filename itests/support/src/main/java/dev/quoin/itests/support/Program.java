@@ -36,7 +36,7 @@ public class Program implements Closeable {
 
     /** Runs a program to its end, with a text on its standard input. */
     public static Output run(ProcessBuilder command, String input) throws IOException {
-        Process run = command.redirectErrorStream(true).start();
+        Process run = Starts.counted(command).redirectErrorStream(true).start();
         try (OutputStream in = run.getOutputStream()) {
             in.write(input.getBytes(UTF_8));
         }
@@ -69,13 +69,22 @@ public class Program implements Closeable {
     }
 
     final void spawn(ProcessBuilder command) throws IOException {
-        if (log == null) {
-            log = Files.createTempFile("server-", ".log");
-        }
-        logStart = wholeLog().length();
-        process = command.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        process = Starts.counted(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(continueLog().toFile()))
                 .start();
+    }
+
+    final void embed(List<String> flags, List<String> features) throws IOException {
+        process = EmbeddedMember.start(flags, features, continueLog());
+    }
+
+    /** The log file, whose end is where the next start's output begins. */
+    private Path continueLog() throws IOException {
+        Path file = log != null ? log : Files.createTempFile("server-", ".log");
+        log = file;
+        logStart = wholeLog().length();
+        return file;
     }
 
     /** The process of the last start. */
@@ -173,6 +182,9 @@ public class Program implements Closeable {
 
     /** Sends SIGKILL, and waits for the end. */
     public final void kill() {
+        if (process() instanceof EmbeddedMember) {
+            throw new IllegalStateException(this + " is embedded, and cannot crash");
+        }
         process().destroyForcibly().onExit().join();
     }
 
@@ -186,10 +198,12 @@ public class Program implements Closeable {
         output("kill", "-CONT", pid());
     }
 
-    /** Kills it, and deletes a temporary log. */
+    /** Kills it, or stops an embedded member, and deletes a temporary log. */
     @Override
     public void close() {
-        if (isAlive()) {
+        if (process instanceof EmbeddedMember) {
+            stop();
+        } else if (isAlive()) {
             kill();
         }
         try {

@@ -1,7 +1,6 @@
 package dev.quoin.itests.support;
 
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A process of {@code etcd}, the real one or Quoin's, on loopback. Its ports and directory stay the same over restarts, and the
  * two kinds can take turns on them.
  */
-public final class Server extends Program {
+public final class Server extends ServingProgram {
     /** A new member's ID comes from its peer URL, so a directory keeps its URL. */
     private static final Map<Path, String> PEER_URLS = new ConcurrentHashMap<>();
 
@@ -38,10 +37,12 @@ public final class Server extends Program {
     private String scheme = "http";
     private int clientPort = Ports.free();
     private @Nullable String peerUrl;
+    private @Nullable String healthUrl;
     private @Nullable Release release;
     private @Nullable List<String> command;
     private @Nullable List<String> commandLine;
     private boolean stoppedOnClose;
+    private boolean embedded;
 
     private Server(Kind kind, Path data) {
         this.kind = kind;
@@ -60,11 +61,20 @@ public final class Server extends Program {
 
     public static Server start(Kind kind, Path data, Map<String, String> variables, String... flags)
             throws IOException {
-        return launch(kind, data, variables, flags).awaitOrClose("/health", HEALTHY);
+        return launch(kind, data, variables, flags).awaitOrClose(Server::awaitHealthy);
     }
 
     public static Server start(Kind kind, Release release, Path data, String... flags) throws IOException {
         return of(kind, data).at(release).flags(flags).start();
+    }
+
+    /** As {@link #start(Kind, Path, String...)}, but Quoin is {@link #embedded}. */
+    public static Server startEmbedded(Kind kind, Path data, String... flags) throws IOException {
+        return startEmbedded(kind, Release.INSTALLED, data, flags);
+    }
+
+    public static Server startEmbedded(Kind kind, Release release, Path data, String... flags) throws IOException {
+        return of(kind, data).embedded().at(release).flags(flags).start();
     }
 
     /** Starts the system's etcd, or Quoin at its level, without waiting. */
@@ -76,11 +86,6 @@ public final class Server extends Program {
     public static Server launch(Kind kind, Release release, Path data, Map<String, String> variables, String... flags)
             throws IOException {
         return of(kind, data).at(release).variables(variables).flags(flags).launch();
-    }
-
-    /** The variables for the JVM options that are shipped. Other members run without the second compiler, to save time. */
-    public static Map<String, String> asInstalled(String heap) {
-        return Map.of("QUOIN_HEAP", heap, "QUOIN_JAVA_OPTS", "");
     }
 
     /** The kind of all later starts. */
@@ -128,6 +133,12 @@ public final class Server extends Program {
         return this;
     }
 
+    /** Gives it an {@code https} client URL, and a plain metrics listener for health checks. The caller adds the certificate flags. */
+    public Server clientTls() {
+        healthUrl = "http://127.0.0.1:" + Ports.free();
+        return flags("--listen-metrics-urls=" + healthUrl);
+    }
+
     /** Adds flags for all later starts. A later flag overrides an earlier one. */
     public Server flags(String... more) {
         flags.addAll(List.of(more));
@@ -155,34 +166,81 @@ public final class Server extends Program {
         return this;
     }
 
-    /** Starts a process, with more flags for this start alone, and does not wait for it. */
+    /**
+     * Runs Quoin in this JVM at all later starts, for a fraction of a process's cost. Such a member cannot be killed or paused, shares
+     * the test's heap, takes no log flags, and no variable but {@code QUOIN_FEATURES}. With {@code -Dfull} it is a process.
+     */
+    public Server embedded() {
+        embedded = !Seeds.full();
+        return this;
+    }
+
+    /** Starts it, with more flags for this start alone, and does not wait for it. */
     public Server launch(String... once) throws IOException {
+        List<String> arguments = new ArrayList<>();
+        if (commandLine == null) {
+            arguments.addAll(memberFlags());
+        } else {
+            commandLine.forEach(word -> arguments.add(word.replace("PORT", Integer.toString(clientPort))));
+        }
+        arguments.addAll(flags);
+        arguments.addAll(List.of(once));
+        if (embedded && kind == Kind.QUOIN) {
+            launchEmbedded(arguments);
+        } else {
+            launchProcess(arguments);
+        }
+        return this;
+    }
+
+    private void launchEmbedded(List<String> arguments) throws IOException {
+        if (release != null) {
+            arguments.add(0, release.flag());
+        }
+        if (commandLine != null) {
+            // A process would make its data directory there too: that is its working directory.
+            arguments.add(0, "--data-dir=" + Files.createTempDirectory(Files.createDirectories(data), "member-"));
+        }
+        String features = variables.get("QUOIN_FEATURES");
+        embed(arguments, features == null ? List.of() : List.of(features.split(",", -1)));
+    }
+
+    private void launchProcess(List<String> arguments) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 new ArrayList<>(command != null ? command : List.of(program().toString())));
         boolean leveled = kind == Kind.QUOIN && release != null;
         if (commandLine == null) {
-            builder.command().addAll(memberFlags());
             builder.environment().put("QUOIN_HEAP", "400m");
             if (leveled) {
                 builder.command().add(release().flag());
             }
         } else {
-            commandLine.forEach(word -> builder.command().add(word.replace("PORT", Integer.toString(clientPort))));
             builder.directory(Files.createDirectories(data).toFile());
             if (leveled) {
                 builder.environment().put("ETCD_COMPATIBILITY_LEVEL", release().toString());
             }
         }
-        builder.command().addAll(flags);
-        builder.command().addAll(List.of(once));
+        builder.command().addAll(arguments);
         builder.environment().putAll(variables);
         spawn(builder);
-        return this;
     }
 
-    /** Starts a process, and waits until it is healthy. */
+    /** Starts it, and waits until it is healthy. */
     public Server start() throws IOException {
-        return launch().awaitOrClose("/health", HEALTHY);
+        return launch().awaitOrClose(Server::awaitHealthy);
+    }
+
+    /** Starts a member of Quoin, and waits until it is {@linkplain #awaitReady ready}. */
+    public Server startReady() throws IOException {
+        return launch().awaitOrClose(Server::awaitReady);
+    }
+
+    /** Stops it if it runs, and calls {@link #startReady}. */
+    public void restart() throws IOException {
+        if (isAlive()) {
+            stop();
+        }
+        startReady();
     }
 
     private Path program() {
@@ -209,10 +267,10 @@ public final class Server extends Program {
         return name + "=" + peerUrl().replace(",", "," + name + "=");
     }
 
-    /** {@link #awaitAnswer} for a caller that cannot close the server yet. */
-    Server awaitOrClose(String path, String text) {
+    /** Waits, for a caller that cannot close the server yet. */
+    Server awaitOrClose(Consumer<Server> wait) {
         try {
-            awaitAnswer(path, text);
+            wait.accept(this);
             return this;
         } catch (RuntimeException | AssertionError e) {
             super.close();
@@ -221,55 +279,29 @@ public final class Server extends Program {
     }
 
     public void awaitHealthy() {
-        awaitAnswer("/health", HEALTHY);
+        String page = (healthUrl == null ? endpoint() : healthUrl) + "/health";
+        await(HEALTHY + " in " + page, () -> Http.tryGet(page).orElse("").contains(HEALTHY));
     }
 
-    /** Waits until a page of the client port contains a text. */
-    public void awaitAnswer(String path, String text) {
-        await(
-                text + " in " + path,
-                () -> Http.tryGet(endpoint() + path)
-                        .filter(page -> page.contains(text))
-                        .isPresent());
+    /** Waits until a member of Quoin is healthy, has logged that it serves, and takes the commands of {@code bin/quoin}. */
+    public void awaitReady() {
+        awaitHealthy();
+        awaitLine("ready to serve client requests");
+        await("the admin socket", () -> tryQuoin("features").status() == 0);
     }
 
-    /** The body of a page of the client port; empty if there is no answer. */
-    public String page(String path) {
-        return Http.tryGet(endpoint() + path).orElse("");
-    }
-
-    /** Calls the JSON gateway, and returns the body of a successful response. */
-    public String post(String path, String json) throws IOException {
-        HttpResponse<String> response = Http.send("POST", endpoint() + path, json, "Content-Type", "application/json");
-        if (response.statusCode() != 200) {
-            throw new IOException(path + " " + json + ": " + response.statusCode() + " " + response.body());
-        }
-        return response.body();
-    }
-
-    /** Runs the real {@code etcdctl} against it. */
-    public Output etcdctl(String... arguments) throws IOException {
-        return etcdctlWithInput("", arguments);
-    }
-
-    public Output etcdctlWithInput(String input, String... arguments) throws IOException {
-        return Etcdctl.run(input, after(arguments, "--endpoints=" + endpoint()));
-    }
-
-    /** Runs a command of the real {@code etcdctl} that must succeed, and returns its output. */
-    public String print(String... arguments) throws IOException {
-        return Etcdctl.print(
-                after(arguments, "--endpoints=" + endpoint(), "--command-timeout=60s", "--dial-timeout=60s"));
-    }
-
-    /** Runs a command of {@code bin/quoin} that must succeed, and returns its output. */
+    /** Calls a command of {@code bin/quoin} that must succeed, and returns its output. */
     public String quoin(String... arguments) throws IOException {
-        return output(new ProcessBuilder(
-                after(arguments, Distribution.program("quoin").toString(), "--data-dir=" + data)));
+        Output output = tryQuoin(arguments);
+        if (output.status() != 0) {
+            throw new IOException("quoin " + String.join(" ", arguments) + " failed: " + output.text() + tail());
+        }
+        return output.text();
     }
 
-    private static String[] after(String[] arguments, String... first) {
-        return Stream.concat(Stream.of(first), Stream.of(arguments)).toArray(String[]::new);
+    /** Calls a command of {@code bin/quoin} on its data directory; see {@link Tools}. */
+    public Output tryQuoin(String... arguments) {
+        return Tools.quoin(after(arguments, "--data-dir=" + data));
     }
 
     /** Deletes its data directory. It must not run. */
@@ -299,8 +331,9 @@ public final class Server extends Program {
     }
 
     /** {@code http://127.0.0.1:port}, or the same with {@code https}. */
+    @Override
     public String endpoint() {
-        return scheme + "://127.0.0.1:" + clientPort;
+        return (healthUrl == null ? scheme : "https") + "://127.0.0.1:" + clientPort;
     }
 
     public String peerUrl() {

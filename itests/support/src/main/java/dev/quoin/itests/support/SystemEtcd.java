@@ -30,6 +30,6 @@ public final class SystemEtcd {
      */
     public static Server start(Path data, String... flags) throws IOException {
         Server etcd = Server.of(Server.Kind.ETCD, data).variable("TZ", "UTC").stoppedOnClose();
-        return etcd.flags(flags).launch().awaitOrClose("/version", "etcdserver");
+        return etcd.flags(flags).launch().awaitOrClose(started -> started.awaitAnswer("/version", "etcdserver"));
     }
 }

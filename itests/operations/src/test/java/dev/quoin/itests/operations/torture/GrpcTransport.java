@@ -21,7 +21,7 @@ final class GrpcTransport implements Transport {
     private final ManagedChannel channel;
 
     GrpcTransport(Node node) {
-        channel = ManagedChannelBuilder.forAddress("127.0.0.1", node.member().port())
+        channel = ManagedChannelBuilder.forAddress("127.0.0.1", node.member().clientPort())
                 .usePlaintext()
                 .disableRetry()
                 .build();

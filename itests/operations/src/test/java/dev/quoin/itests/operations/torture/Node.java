@@ -3,8 +3,8 @@ package dev.quoin.itests.operations.torture;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quoin.itests.operations.LiveMember;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** A member, and what the test is doing to it. Clients read this to decide which errors are allowed. */
 final class Node {
     private final String name;
-    private final LiveMember member;
+    private final Server member;
 
     /** Odd while a bundle is stopped or being replaced. */
     private final AtomicInteger bundleChanges = new AtomicInteger();
@@ -26,7 +26,7 @@ final class Node {
     private boolean running = true;
     private volatile long expectedTerm;
 
-    Node(String name, LiveMember member) {
+    Node(String name, Server member) {
         this.name = name;
         this.member = member;
     }
@@ -35,12 +35,12 @@ final class Node {
         return Map.of("QUOIN_SHARE_CLASSES", classArchive ? "use" : "off");
     }
 
-    LiveMember member() {
+    Server member() {
         return member;
     }
 
     String url() {
-        return "http://127.0.0.1:" + member.port();
+        return "http://127.0.0.1:" + member.clientPort();
     }
 
     /** Ends the process with SIGKILL or SIGTERM. */
@@ -57,7 +57,7 @@ final class Node {
     /** Starts a new process, and does not wait for it. */
     void launch(boolean classArchive, Path logs) throws IOException {
         saveLog(logs);
-        member.relaunch(environment(classArchive));
+        member.variables(environment(classArchive)).launch();
         running = true;
     }
 
@@ -83,7 +83,7 @@ final class Node {
 
     /** Runs a command of {@code bin/quoin} that must succeed; returns its output. */
     String quoin(String... arguments) {
-        Output output = member.quoin(arguments);
+        Output output = member.tryQuoin(arguments);
         if (output.status() != 0) {
             throw new AssertionError(
                     "on " + name + ", quoin " + String.join(" ", arguments) + " failed: " + output.text());

@@ -2,8 +2,9 @@ package dev.quoin.itests.operations.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.operations.LiveCluster;
-import dev.quoin.itests.operations.LiveMember;
+import dev.quoin.itests.operations.Members;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
@@ -40,9 +41,13 @@ final class TortureTest {
         Journal journal = new Journal(plan.seed());
         Path logs = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "torture").toAbsolutePath()), plan.seed() + "-");
-        try (LiveCluster cluster = LiveCluster.start(directory, options(plan), i -> Node.environment(i > 0));
+        String[] options = options(plan).toArray(String[]::new);
+        try (Cluster cluster = Members.startThree(
+                        directory,
+                        member -> member.flags(options)
+                                .variables(Node.environment(!member.name().equals("m1"))));
                 Connections connections = new Connections()) {
-            for (LiveMember member : cluster.members()) {
+            for (Server member : cluster.members()) {
                 Node node = new Node("m" + (nodes.size() + 1), member);
                 nodes.add(node);
                 sessions.put(node, connections.session(node, "root"));

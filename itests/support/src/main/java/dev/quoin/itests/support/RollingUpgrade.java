@@ -1,16 +1,8 @@
-package dev.quoin.compat.cluster;
+package dev.quoin.itests.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.itests.support.Await;
-import dev.quoin.itests.support.Client;
-import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Etcdutl;
-import dev.quoin.itests.support.Http;
-import dev.quoin.itests.support.Output;
-import dev.quoin.itests.support.Release;
-import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -18,49 +10,51 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /** The steps of an upgrade or a migration, on a cluster whose members may be any release of etcd, or Quoin at any level. */
-final class ReleaseCluster implements Closeable {
+public final class RollingUpgrade implements Closeable {
     private final Path directory;
-    private Cluster cluster;
+    private @Nullable Cluster cluster;
     private int writes;
 
-    ReleaseCluster(Path directory) {
+    public RollingUpgrade(Path directory) {
         this.directory = directory;
     }
 
-    /** Bootstraps the cluster. Each member listens before the next one starts. */
-    List<Server> bootstrap(Release release, List<Kind> kinds, String... flags) throws IOException {
+    /** Bootstraps the cluster(). Each member listens before the next one starts. */
+    public List<Server> bootstrap(Release release, List<Kind> kinds, String... flags) throws IOException {
         cluster = Cluster.of(directory, kinds, member -> member.at(release).flags(flags));
-        for (Server member : cluster.members()) {
+        for (Server member : cluster().members()) {
             member.launch();
             await(
                     member + " listens",
                     () -> Http.tryGet(member.peerUrl() + "/version").orElse("").contains("etcdserver"));
         }
         awaitVersion(release);
-        return cluster.members();
+        return cluster().members();
     }
 
     /** Adds a voter, with the flags of the first members, and starts it. */
-    Server join(Kind kind, Release release) throws IOException {
-        Server member = cluster.newMember(kind).at(release);
+    public Server join(Kind kind, Release release) throws IOException {
+        Server member = cluster().newMember(kind).at(release);
         MemberAddRequest add =
                 MemberAddRequest.newBuilder().addPeerURLs(member.peerUrl()).build();
-        try (Client client = new Client(cluster.member(0))) {
+        try (Client client = new Client(cluster().member(0))) {
             await(
                     "the addition of " + member,
-                    () -> Cluster.entry(member, cluster.member(0)).isPresent()
+                    () -> Cluster.entry(member, cluster().member(0)).isPresent()
                             || client.cluster().memberAdd(add).hasMember());
         }
-        cluster.startAnnounced(member);
+        cluster().startAnnounced(member);
         verify();
         return member;
     }
 
     /** Stops a member and starts it on its directory, which is written back if etcd takes over from Quoin. */
-    void restart(Server member, Kind kind, Release release) throws IOException {
+    public void restart(Server member, Kind kind, Release release) throws IOException {
         member.stop();
         if (member.kind() == Kind.QUOIN && kind == Kind.ETCD) {
             Output written = Etcdutl.writeBack(member.data(), release.toString());
@@ -71,19 +65,19 @@ final class ReleaseCluster implements Closeable {
     }
 
     /** Writes through every member, and waits until all have the same history. */
-    void verify() {
-        cluster.awaitServing();
-        for (Server member : cluster.members()) {
+    public void verify() {
+        cluster().awaitServing();
+        for (Server member : cluster().members()) {
             Cluster.put(member, "key" + writes++, "value");
         }
-        cluster.hash();
+        cluster().hash();
         ByteString all = ByteString.copyFrom(new byte[1]);
         RangeRequest count = RangeRequest.newBuilder()
                 .setKey(all)
                 .setRangeEnd(all)
                 .setCountOnly(true)
                 .build();
-        for (Server member : cluster.members()) {
+        for (Server member : cluster().members()) {
             try (Client client = new Client(member)) {
                 assertThat(Await.answer(
                                 "a count", () -> client.keyValues().range(count).getCount()))
@@ -93,29 +87,33 @@ final class ReleaseCluster implements Closeable {
         }
     }
 
-    void lead(Server wanted) {
-        cluster.moveLeaderTo(wanted);
+    public void lead(Server wanted) {
+        cluster().moveLeaderTo(wanted);
     }
 
-    void awaitVersion(Release release) {
+    public void awaitVersion(Release release) {
         awaitPage("/version", "\"etcdcluster\":\"" + release + ".0\"");
     }
 
     /** Waits until a page on the client port of every member contains a text. */
-    void awaitPage(String path, String text) {
-        cluster.members().forEach(member -> member.awaitAnswer(path, text));
+    public void awaitPage(String path, String text) {
+        cluster().members().forEach(member -> member.awaitAnswer(path, text));
     }
 
     /** Waits for a condition; fails at once if a member has exited. */
-    void await(String what, Callable<Boolean> condition) {
-        Await.until(Await.LIMIT, () -> what + cluster.logs(), () -> {
-            for (Server member : cluster.members()) {
+    public void await(String what, Callable<Boolean> condition) {
+        Await.until(Await.LIMIT, () -> what + cluster().logs(), () -> {
+            for (Server member : cluster().members()) {
                 assertThat(member.hasExited())
                         .as(() -> "an exit before " + what + "; " + member.tail())
                         .isFalse();
             }
             return condition.call();
         });
+    }
+
+    private Cluster cluster() {
+        return Objects.requireNonNull(cluster, "not bootstrapped");
     }
 
     @Override

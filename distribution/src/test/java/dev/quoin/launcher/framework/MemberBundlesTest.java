@@ -1,0 +1,44 @@
+package dev.quoin.launcher.framework;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.settings.flags.FlagTable;
+import dev.quoin.settings.flags.Settings;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
+
+final class MemberBundlesTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "proxy, is not among the chosen features, etcd grpc-proxy start",
+        "backend.memory, is not among the chosen features, add api-v3",
+        "server, no storage engine is installed, add storage-xodus"
+    })
+    void refusesBundlesThatMakeUpNoMemberAndSaysWhatToAdd(String only, String missing, String remedy)
+            throws IOException {
+        Settings settings = new Settings(FlagTable.load());
+        Refusal refusal = catchThrowableOfType(
+                Refusal.class,
+                () -> MemberBundles.check(List.of(bundle("dev.quoin." + only)), settings, warning -> {}));
+        assertThat(refusal.reason()).contains(missing, remedy);
+        assertThat(refusal.status()).isEqualTo(1);
+    }
+
+    /** A bundle with a name and no headers. */
+    private static Bundle bundle(String name) {
+        return (Bundle) Proxy.newProxyInstance(
+                Bundle.class.getClassLoader(),
+                new Class<?>[] {Bundle.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("getHeaders") ? FrameworkUtil.asDictionary(Map.of()) : name);
+    }
+}

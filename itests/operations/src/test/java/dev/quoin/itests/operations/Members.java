@@ -1,0 +1,93 @@
+package dev.quoin.itests.operations;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The settings of this module's members, and what its tests ask of their processes. */
+public final class Members {
+    private static final int ELECTION_MILLIS = 500;
+
+    private Members() {}
+
+    /** A single member that does not run yet. */
+    static Server alone(Path data, String... flags) {
+        return configure(Server.of(Server.Kind.QUOIN, data)).flags(flags);
+    }
+
+    private static Server configure(Server member) {
+        return member.variables(Extent.environment()).stoppedOnClose();
+    }
+
+    static Cluster startThree(Path directory) throws IOException {
+        return startThree(directory, ELECTION_MILLIS);
+    }
+
+    static Cluster startThree(Path directory, int electionMillis) throws IOException {
+        return startThree(
+                directory, member -> member.flags("--heartbeat-interval=50", "--election-timeout=" + electionMillis));
+    }
+
+    /** Starts three members, and waits until all are ready. */
+    public static Cluster startThree(Path directory, Consumer<Server> setUp) throws IOException {
+        Cluster cluster = Cluster.of(
+                        directory, Collections.nCopies(3, Server.Kind.QUOIN), member -> setUp.accept(configure(member)))
+                .start();
+        try {
+            cluster.members().forEach(Server::awaitReady);
+            return cluster;
+        } catch (RuntimeException | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Waits until the member answers. */
+    static StatusResponse status(Server member) {
+        try (Client client = new Client(member)) {
+            return Await.answer("the status", () -> {
+                client.reconnect();
+                return client.status();
+            });
+        }
+    }
+
+    /** Runs {@code bin/quoin} as a process, with the member's directory in {@code ETCD_DATA_DIR}. */
+    static Output script(Server member, String... arguments) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(Distribution.program("quoin").toString());
+        builder.command().addAll(List.of(arguments));
+        builder.environment().put("ETCD_DATA_DIR", member.data().toString());
+        return Program.run(builder, "");
+    }
+
+    /** How many class loaders of bundles the process has, after a collection. */
+    static long bundleLoaders(Server member) throws IOException {
+        Program.output("jcmd", member.pid(), "GC.run");
+        return Program.output("jcmd", member.pid(), "VM.classloader_stats")
+                .lines()
+                .filter(line -> line.contains("BundleClassLoader"))
+                .count();
+    }
+
+    /** Names of the process's threads, without the numbers in them. */
+    static List<String> threads(Server member) throws IOException {
+        return Program.output("jcmd", member.pid(), "Thread.print")
+                .lines()
+                .filter(line -> line.startsWith("\""))
+                .map(line -> line.substring(1, line.indexOf('"', 1)))
+                .map(name -> name.replaceAll("[0-9]+", "N"))
+                .sorted()
+                .toList();
+    }
+}

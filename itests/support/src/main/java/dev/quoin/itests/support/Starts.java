@@ -1,0 +1,38 @@
+package dev.quoin.itests.support;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the JVMs that Quoin's scripts start, for the counts of {@code itests/verify}. Each JVM logs the classes that it
+ * loads, its main class among them, to a file named after the test class. So the JVMs of a test's shell script are counted too.
+ */
+public final class Starts {
+    /** Where the files go. Nothing is recorded without it. */
+    private static final @Nullable String DIRECTORY = System.getenv("QUOIN_TEST_STARTS");
+
+    private static final List<String> JVM_OPTIONS = List.of("QUOIN_JAVA_OPTS", "QUOIN_ETCDCTL_OPTS");
+
+    private Starts() {}
+
+    /** Call it when the command's environment is complete. {@link Program} and {@link Server} do. */
+    public static ProcessBuilder counted(ProcessBuilder command) {
+        if (DIRECTORY != null) {
+            String option = "-Xlog:class+load:file=" + DIRECTORY + "/" + testClass() + ".%p.%t:none:filecount=0";
+            for (String variable : JVM_OPTIONS) {
+                command.environment().merge(variable, option, (others, added) -> others + " " + added);
+            }
+        }
+        return command;
+    }
+
+    /** The simple name of the outermost class of ours on the stack. */
+    private static String testClass() {
+        String name = StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .filter(type -> type.startsWith("dev.quoin."))
+                        .reduce((inner, outer) -> outer))
+                .orElseThrow();
+        return name.replaceAll(".*\\.|\\$.*", "");
+    }
+}
