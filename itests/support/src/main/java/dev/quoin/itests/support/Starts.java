@@ -1,6 +1,5 @@
 package dev.quoin.itests.support;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,19 +10,21 @@ public final class Starts {
     /** Where the files go. Nothing is recorded without it. */
     private static final @Nullable String DIRECTORY = System.getenv("QUOIN_TEST_STARTS");
 
-    private static final List<String> JVM_OPTIONS = List.of("QUOIN_JAVA_OPTS", "QUOIN_ETCDCTL_OPTS");
-
     private Starts() {}
 
     /** Call it when the command's environment is complete. {@link Program} and {@link Server} do. */
     public static ProcessBuilder counted(ProcessBuilder command) {
         if (DIRECTORY != null) {
             String option = "-Xlog:class+load:file=" + DIRECTORY + "/" + testClass() + ".%p.%t:none:filecount=0";
-            for (String variable : JVM_OPTIONS) {
-                command.environment().merge(variable, option, (others, added) -> others + " " + added);
-            }
+            append(command, "QUOIN_JAVA_OPTS", option);
+            // Any log option replaces this default of bin/etcdctl, which keeps the JVM's warnings out of its output.
+            append(command, "QUOIN_ETCDCTL_OPTS", "-Xlog:disable " + option);
         }
         return command;
+    }
+
+    private static void append(ProcessBuilder command, String variable, String options) {
+        command.environment().merge(variable, options, (others, added) -> others + " " + added);
     }
 
     /** The simple name of the outermost class of ours on the stack. */
