@@ -29,6 +29,8 @@ final class ClusterProcesses implements AutoCloseable {
     /** A JVM that has just started spends a third of a processor on a hundred requests a second. */
     private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(50);
 
+    private static final Duration CATCH_UP_STALL = Duration.ofSeconds(10);
+
     private final Subject subject;
     private final Path directory = Files.createTempDirectory("benchmark-");
     private final List<ServerProcess> members = new ArrayList<>();
@@ -96,11 +98,16 @@ final class ClusterProcesses implements AutoCloseable {
             long begun = System.nanoTime();
             cluster.startAnnounced(added);
             Await.that(added + " to catch up")
-                    .forever()
                     .pollInterval(CATCH_UP_POLL_INTERVAL)
                     .failFast(added::hasExited)
                     .ignoreException(StatusRuntimeException.class)
-                    .until(() -> revision(toAdded) >= revision);
+                    .until(() -> {
+                        // A new member of etcd 3.7 can stay unready after its snapshot until another entry is applied.
+                        if (System.nanoTime() - begun > CATCH_UP_STALL.toNanos()) {
+                            StartRows.put(leader, "stalled");
+                        }
+                        return revision(toAdded) >= revision;
+                    });
             double seconds = (System.nanoTime() - begun) / 1e9;
             Await.answer(
                     "member remove",
@@ -116,7 +123,7 @@ final class ClusterProcesses implements AutoCloseable {
         ManagedChannel channel = to.channels().get(0);
         channel.resetConnectBackoff();
         return MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .status(StatusRequest.getDefaultInstance())
                 .getHeader()
                 .getRevision();
