@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -131,33 +130,16 @@ class ArchiveFaultsTest {
     }
 
     @Test
-    void aClockThatWasAheadExpiresNothing() throws IOException {
-        Archive copy = archive.copy(directory.resolve("clock"));
-        Path manifest = copy.directory().resolve("archive.json");
-        Files.writeString(
-                manifest,
-                Files.readString(manifest).replaceFirst("\"completeUntil\":\\d+", "\"completeUntil\":9000000000000"));
-        String keptFrom = keptFrom(manifest);
-
-        try (Program archiver = copy.start(member.endpoint());
-                Client client = new Client(member)) {
-            client.put("/d", "4");
-            copy.awaitHash(archiver, client.revision());
-        }
-
-        assertThat(copy.files("base-")).hasSize(2);
-        assertThat(manifest).content().doesNotContain("9000000000000");
-        // It is raised before anything is pruned.
-        assertThat(keptFrom(manifest)).isEqualTo(keptFrom);
-    }
-
-    private static String keptFrom(Path manifest) throws IOException {
-        return Pattern.compile("\"keptFrom\":[1-9]\\d*")
-                .matcher(Files.readString(manifest))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
+    void expireDeletesWhatItsDryRunNames() throws IOException {
+        Archive copy = archive.copy(directory.resolve("expired"));
+        List<Path> bases = copy.files("base-");
+        assertThat(copy.print("expire")).contains("Nothing has expired");
+        assertThat(copy.print("expire", "--keep-bases=1", "--dry-run"))
+                .contains(bases.get(0).getFileName().toString(), "Would delete");
+        assertThat(copy.files("base-")).isEqualTo(bases);
+        assertThat(copy.print("expire", "--keep-bases=1")).contains("begins with revision 203");
+        assertThat(copy.files("base-")).containsExactly(bases.get(1));
+        assertThat(copy.print("verify")).contains("revision 204 matches");
     }
 
     @Test
@@ -250,7 +232,7 @@ class ArchiveFaultsTest {
 
     @Test
     @Order(Integer.MAX_VALUE) // it replaces the member's data
-    void refusesAnotherClusterAndItsOwnAfterARestore() throws IOException {
+    void refusesAnotherClusterAndBeginsATimelineForItsOwn() throws IOException {
         try (Server other =
                 Server.of(Server.Kind.QUOIN, directory.resolve("other")).start()) {
             assertRunFails(other, "the archive is of cluster");
@@ -258,7 +240,18 @@ class ArchiveFaultsTest {
         member.stop();
         member.wipe();
         member.start();
-        assertRunFails(member, "the cluster was restored or created again");
+        try (Program archiver = archive.start(member.endpoint())) {
+            archiver.awaitLine("beginning timeline 2");
+            archiver.awaitLine("stored a base snapshot");
+        }
+        assertThat(archive.print("list")).containsPattern(" 203-204 .*created again\n2 .* 1-1 +1\n");
+        assertExportFails(archive, "--revision=1", "is in the timelines 1, 2");
+        assertThat(archive.print("export", "--latest", "--timeline=1", directory + "/old.db"))
+                .startsWith("Exported revision 204 ");
+        assertThat(archive.print("log")).contains("timeline 1 ends here");
+        assertThat(archive.run("verify", "--timeline=1", "--max-age=1h", "--endpoints=" + member.endpoint()).text())
+                .contains("revision 204 matches")
+                .doesNotContain("Error");
     }
 
     @Test

@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
             LogCommand.class,
             VerifyCommand.class,
             ExportCommand.class,
-            RestorePrefixCommand.class
+            RestorePrefixCommand.class,
+            ExpireCommand.class
         },
         mixinStandardHelpOptions = true)
 public final class ArchiveCommand implements Runnable {

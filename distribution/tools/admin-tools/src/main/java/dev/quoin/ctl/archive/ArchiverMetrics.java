@@ -59,6 +59,11 @@ final class ArchiverMetrics {
                         "gauge",
                         "When the newest base snapshot was taken.",
                         state.baseTime() / 1000)
+                + series(
+                        "timeline",
+                        "gauge",
+                        "The timeline that is written; it rises when the history changes.",
+                        state.timeline())
                 + series("gaps_total", "counter", "How often the cluster no longer had the next entry.", state.gaps())
                 + series("failures_total", "counter", "Failed attempts to read or to store.", state.failures());
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -25,6 +26,9 @@ final class ExportCommand extends ReadingCommand {
 
     @ArgGroup(multiplicity = "1")
     private TargetOptions point = new TargetOptions();
+
+    @Mixin
+    private TimelineOption timeline = new TimelineOption();
 
     @Parameters(paramLabel = "FILE", description = "The snapshot; an existing file is replaced.")
     private Path file = Path.of("");
@@ -43,7 +47,7 @@ final class ExportCommand extends ReadingCommand {
                     "cannot export to '" + name + "'; give the name of a new file, such as snapshot.db");
         }
         try (Scratch scratch = new Scratch(directory)) {
-            Point exported = new Restorer(store, scratch, this).export(point.target(), file);
+            Point exported = new Restorer(store, scratch, this).export(point.target(timeline), file);
             print("Exported " + exported + " to " + file, fields(exported));
         }
         return 0;

@@ -3,8 +3,10 @@ package dev.quoin.ctl.archive;
 import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.shell.commands.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,29 +24,40 @@ final class ListCommand extends ReadingCommand {
     @Override
     int run(ArchiveStore store) throws IOException {
         Catalog catalog = Restorer.catalog(store, this);
-        TextTable table = new TextTable("FROM", "TO", "REVISIONS", "BASES", "THEN");
+        TextTable table = new TextTable("TIMELINE", "FROM", "TO", "REVISIONS", "BASES", "THEN");
         List<Map<String, ?>> spans = new ArrayList<>();
-        for (Catalog.Span span : catalog.spans()) {
-            table.row(
-                    Point.format(span.start().time()),
-                    Point.format(span.end().time()),
-                    span.start().revision() + "-" + span.end().revision(),
-                    Integer.toString(span.bases().size()),
-                    span.hole());
-            spans.add(new TreeMap<>(Map.of(
-                    "from",
-                    fields(span.start()),
-                    "to",
-                    fields(span.end()),
-                    "bases",
-                    span.bases().size(),
-                    "then",
-                    span.hole())));
+        for (Catalog timeline : catalog.timelines()) {
+            for (Catalog.Span span : timeline.spans()) {
+                String then = span.hole().isEmpty() ? timeline.ending().orElse("") : span.hole();
+                table.row(
+                        Integer.toString(timeline.number()),
+                        Point.format(span.start().time()),
+                        Point.format(span.end().time()),
+                        span.start().revision() + "-" + span.end().revision(),
+                        Integer.toString(span.bases().size()),
+                        then);
+                spans.add(new TreeMap<>(Map.of(
+                        "timeline", timeline.number(),
+                        "from", fields(span.start()),
+                        "to", fields(span.end()),
+                        "bases", span.bases().size(),
+                        "then", then)));
+            }
         }
-        String cluster = catalog.manifest().map(Manifest::clusterId).orElse("unknown");
+        if (catalog.spans().isEmpty()) {
+            warn("timeline " + catalog.number() + " has no base snapshot");
+        }
+        for (ClockError error : catalog.manifest().map(Manifest::clockErrors).orElse(List.of())) {
+            warn("times from " + Point.format(error.from())
+                    + (error.until() == 0 ? " on" : " to " + Point.format(error.until()))
+                    + " may be wrong by " + ClockError.describe(error.offset()));
+        }
+        String cluster = catalog.recorded().map(Timeline::clusterId).orElse("unknown");
+        long retention = catalog.manifest().map(Manifest::retention).orElse(0L);
         print(
-                "cluster " + cluster + "\n" + table.toString().stripTrailing(),
-                Map.of("cluster", cluster, "spans", spans));
+                "cluster " + cluster + (retention == 0 ? "" : ", retention " + ClockError.describe(retention)) + "\n"
+                        + table.toString().stripTrailing(),
+                Map.of("cluster", cluster, "retentionSeconds", retention / 1000, "spans", spans));
         return 0;
     }
 }

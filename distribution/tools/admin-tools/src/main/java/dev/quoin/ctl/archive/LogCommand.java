@@ -12,6 +12,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -50,6 +52,12 @@ final class LogCommand extends ReadingCommand {
     @Option(names = "--until", paramLabel = "TIME", converter = Times.class, description = "The same forms.")
     private long until = Long.MAX_VALUE;
 
+    @Mixin
+    private TimelineOption timeline = new TimelineOption();
+
+    /** The timeline that is being replayed. */
+    private int shown;
+
     @Override
     int run(ArchiveStore store) throws IOException {
         if (since > until) {
@@ -60,7 +68,7 @@ final class LogCommand extends ReadingCommand {
             if (!isJson()) {
                 print(LINE.formatted("TIME", "REVISION", "USER", "ACTION", "KEY"), Map.of());
             }
-            List<Catalog.Span> spans = restorer.catalog().spans();
+            List<Catalog.Span> spans = timelines(restorer).stream().flatMap(each -> each.spans().stream()).toList();
             warnIfOutside(spans.get(0).start(), spans.get(spans.size() - 1).end());
             while (true) {
                 try {
@@ -72,8 +80,30 @@ final class LogCommand extends ReadingCommand {
         }
     }
 
+    private List<Catalog> timelines(Restorer restorer) throws RefusedException {
+        if (timeline.number == 0) {
+            return restorer.catalog().timelines();
+        }
+        restorer.select(timeline.number);
+        return List.of(restorer.catalog());
+    }
+
     /** Returns the exit status. */
-    private int showAll(Restorer restorer) throws ExpiredException {
+    private int showAll(Restorer restorer) throws IOException {
+        int status = 0;
+        for (Catalog each : timelines(restorer)) {
+            shown = each.number();
+            restorer.select(shown);
+            status |= showTimeline(restorer);
+            long end = each.end().time();
+            if (shown != each.newest() && since <= end && end < until) {
+                warn("timeline " + shown + " ends here" + each.ending().map(reason -> ": " + reason).orElse(""));
+            }
+        }
+        return status;
+    }
+
+    private int showTimeline(Restorer restorer) throws ExpiredException {
         int status = 0;
         List<Catalog.Span> spans = restorer.catalog().spans();
         for (int i = 0; i < spans.size(); i++) {
@@ -94,7 +124,7 @@ final class LogCommand extends ReadingCommand {
     /** After a damaged file it goes on from the next base. Returns whether there was none. */
     private boolean show(Restorer restorer, Catalog.Span span) throws ExpiredException {
         List<ArchiveFile> all = span.bases();
-        int before = (int) all.stream().filter(base -> base.time() < since).count();
+        int before = (int) all.stream().takeWhile(base -> base.time() < since).count();
         List<ArchiveFile> bases = span.end().time() < since ? List.of() : all.subList(0, Math.max(1, before));
         boolean whole = true;
         while (!bases.isEmpty()) {
@@ -192,6 +222,8 @@ final class LogCommand extends ReadingCommand {
             user = mayHaveExpired ? "" : user;
             Map<String, Object> fields = new HashMap<>(fields(point));
             fields.putAll(Map.of(
+                    "timeline",
+                    shown,
                     "user",
                     user,
                     "action",

@@ -26,7 +26,7 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
     CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--from", required = true, paramLabel = "DIR", description = "The archive.")
-    private Path from = Path.of("");
+    Path from = Path.of("");
 
     private Progress progress = new Progress(null);
 

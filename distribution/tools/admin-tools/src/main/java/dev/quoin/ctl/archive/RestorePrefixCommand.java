@@ -50,6 +50,9 @@ final class RestorePrefixCommand extends ReadingCommand {
     @ArgGroup(multiplicity = "1")
     private TargetOptions point = new TargetOptions();
 
+    @Mixin
+    private TimelineOption timeline = new TimelineOption();
+
     @Option(names = "--prefix", required = true, description = "The keys that begin so.")
     private String prefix = "";
 
@@ -78,7 +81,7 @@ final class RestorePrefixCommand extends ReadingCommand {
                             .setCountOnly(true)
                             .build())
                     .join();
-            try (Replica replica = new Restorer(store, scratch, this).restore(point.target());
+            try (Replica replica = new Restorer(store, scratch, this).restore(point.target(timeline));
                     KeyRange keys = replica.keyValues().openRange(start, Keys.prefixEnd(start), 0)) {
                 if (keys.count() == 0) {
                     warn(

@@ -9,21 +9,18 @@ import dev.quoin.client.Client;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
-import dev.quoin.gocompat.flags.FlagValueException;
-import dev.quoin.gocompat.flags.GoDuration;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "run",
@@ -49,8 +46,8 @@ final class RunCommand implements Callable<Integer> {
             names = "--retention",
             paramLabel = "DURATION",
             converter = Durations.class,
-            description = "How far back every moment stays restorable (default: 7d).")
-    private Duration retention = Archiver.Settings.DEFAULTS.retention();
+            description = "How far back every moment stays restorable (default: as stored in the archive, else 7d).")
+    private @Nullable Duration retention;
 
     @Option(
             names = "--base-interval",
@@ -65,6 +62,12 @@ final class RunCommand implements Callable<Integer> {
             description = "Serve /metrics there (default: nowhere).")
     private String metricsAddress = "";
 
+    @Option(
+            names = "--accept-cluster",
+            paramLabel = "ID",
+            description = "Let the cluster with this ID, a restored one, continue the archive in a new timeline.")
+    private String acceptedCluster = "0";
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -74,12 +77,16 @@ final class RunCommand implements Callable<Integer> {
         if (Runtime.getRuntime().maxMemory() < HEAP_BYTES_MIN) {
             throw new CommandException("the archiver needs a heap of 64 MiB; raise it with QUOIN_JAVA_OPTS=-Xmx64m");
         }
+        if (!acceptedCluster.matches("\\p{XDigit}{1,16}")) {
+            throw new CommandException("--accept-cluster must be a cluster ID in hexadecimal");
+        }
+        Archiver.Settings settings =
+                new Archiver.Settings(baseInterval, retention, Long.parseUnsignedLong(acceptedCluster, 16));
         DirectoryStore directory = new DirectoryStore(to);
         CountDownLatch ended = new CountDownLatch(1);
         try (Client client = cluster.connect();
                 Closeable lock = directory.lock()) {
-            Archiver archiver = new Archiver(
-                    client, new Directory(directory), new Archiver.Settings(baseInterval, retention), this::log);
+            Archiver archiver = new Archiver(client, new Directory(directory), settings, this::log);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 archiver.stop();
                 var unused = Uninterruptibles.awaitUninterruptibly(ended, STOP_MAX);
@@ -105,24 +112,6 @@ final class RunCommand implements Callable<Integer> {
         @Override
         public Path newFile() throws IOException {
             return open.newFile();
-        }
-    }
-
-    /** Go's durations, and days. */
-    static final class Durations implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            try {
-                Duration duration = text.matches("\\d{1,5}d")
-                        ? Duration.ofDays(Long.parseLong(text.replace("d", "")))
-                        : GoDuration.parse(text);
-                if (duration.toSeconds() < 1) {
-                    throw new TypeConversionException("must be at least 1s");
-                }
-                return duration;
-            } catch (FlagValueException e) {
-                throw new TypeConversionException("'" + text + "' is not a duration such as 90m, 12h or 7d");
-            }
         }
     }
 }

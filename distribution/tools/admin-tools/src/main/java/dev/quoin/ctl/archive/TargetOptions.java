@@ -20,9 +20,10 @@ final class TargetOptions {
     @Option(names = "--latest", description = "The newest state.")
     boolean latest;
 
-    Target target() {
-        return revision != null
+    Target target(TimelineOption timeline) {
+        Target target = revision != null
                 ? new Target(Target.Kind.REVISION, revision)
                 : time != null ? new Target(Target.Kind.TIME, time) : Target.LATEST;
+        return target.in(timeline.number);
     }
 }

@@ -1,16 +1,25 @@
 package dev.quoin.ctl.archive;
 
+import dev.quoin.archiver.follow.Staleness;
 import dev.quoin.archiver.replay.Scratch;
 import dev.quoin.archiver.replay.Verification;
 import dev.quoin.archiver.store.ArchiveStore;
-import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.Timeline;
+import dev.quoin.client.Client;
+import dev.quoin.ctl.ClusterOptions;
+import dev.quoin.ctl.CommandException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "verify",
@@ -21,26 +30,47 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true)
 final class VerifyCommand extends ReadingCommand {
 
+    @Mixin
+    private TimelineOption timeline = new TimelineOption();
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description =
+                    "Also fail if the archive lacks a write that is older. If the archive is, this asks the cluster at --endpoints whether it is idle.")
+    private @Nullable Duration maxAge;
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
     @Override
-    int run(ArchiveStore store) throws IOException {
+    int run(ArchiveStore store) throws IOException, CommandException {
         Verification.Result result;
         try (Scratch scratch = scratch()) {
-            result = Verification.run(store, scratch, this);
+            result = Verification.run(store, timeline.number, scratch, this);
+        }
+        List<String> problems = new ArrayList<>(result.problems());
+        if (maxAge != null) {
+            try (Client client = cluster.connect()) {
+                Staleness.check(Catalog.read(store), client, maxAge, System.currentTimeMillis())
+                        .ifPresent(problems::add);
+            }
         }
         List<String> lines = new ArrayList<>();
-        Map<String, Object> fields = new HashMap<>(Map.of("problems", result.problems()));
+        Map<String, Object> fields = new HashMap<>(Map.of("problems", problems));
         Point restored = result.restored();
         if (restored != null) {
             lines.add("Restored " + restored);
             fields.put("restored", fields(restored));
         }
-        Manifest.Hash hash = result.hash();
+        Timeline.Hash hash = result.hash();
         if (hash != null) {
             lines.add("The hash at revision " + hash.revision() + " matches the cluster's: " + hash.value());
             fields.putAll(Map.of("hash", hash.value(), "hashRevision", hash.revision()));
         }
-        result.problems().forEach(problem -> lines.add("Error: " + problem));
+        problems.forEach(problem -> lines.add("Error: " + problem));
         print(String.join("\n", lines), fields);
-        return result.problems().isEmpty() ? 0 : 1;
+        return problems.isEmpty() ? 0 : 1;
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.archiver.follow;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.quoin.api.env.Clock;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Point;
@@ -22,20 +23,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes base snapshots beside the reading of the log, and deletes what has expired. Its methods are for the archiver's thread. */
+/** Takes base snapshots beside the reading of the log. Its methods are for the archiver's thread. */
 final class Bases implements AutoCloseable {
 
     private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long PRUNE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int DOWNLOAD_HOURS_MAX = 6;
     private static final long STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -44,9 +42,10 @@ final class Bases implements AutoCloseable {
     private final Destination destination;
     private final Archiver.Settings settings;
     private final Consumer<String> log;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "archive-base"));
+    private final ExecutorService thread;
+    private final Clock clock;
     private @Nullable ArchiveFile newest;
-    private long newestAt = System.nanoTime();
+    private boolean requested;
     private @Nullable Future<Boolean> intact;
     private @Nullable Future<Download> download;
     private @Nullable Client source;
@@ -54,12 +53,23 @@ final class Bases implements AutoCloseable {
     private volatile long pieceAt;
     private @Nullable Future<ArchiveFile> upload;
     private String problem = "";
-    private long notBefore = System.nanoTime();
-    private long pruneAt = System.nanoTime();
+    private long notBefore;
+
+    /** The running download is of use only if its base is not after this entry. */
+    private long limit;
 
     private record Download(Path file, ArchiveFile base) {}
 
-    Bases(Destination destination, Archiver.Settings settings, Consumer<String> log) {
+    /** @param thread runs one task at a time; {@link #close} shuts it down */
+    Bases(
+            Destination destination,
+            Archiver.Settings settings,
+            ExecutorService thread,
+            Clock clock,
+            Consumer<String> log) {
+        this.thread = thread;
+        this.clock = clock;
+        notBefore = clock.nanos();
         this.destination = destination;
         this.settings = settings;
         this.log = log;
@@ -73,8 +83,17 @@ final class Bases implements AutoCloseable {
 
     void newest(@Nullable ArchiveFile base) {
         newest = base;
-        newestAt = System.nanoTime();
         intact = null;
+    }
+
+    /** Takes the next base without waiting for the interval. */
+    void request() {
+        requested = true;
+    }
+
+    /** Drops the base that is being downloaded if it turns out to be after an entry. */
+    void discardAfter(long index) {
+        limit = Math.min(limit, index);
     }
 
     /** Goes on from a base of an earlier run, unless it turns out to be damaged. */
@@ -91,8 +110,10 @@ final class Bases implements AutoCloseable {
      * Takes the next step, if any is due.
      *
      * @param start the index from which the stored log has no hole
+     * @param uptime the archive's
      */
-    void advance(Client member, Owner owner, long start, Point stored) throws InterruptedException {
+    void advance(Client member, MemberTerm proven, Owner owner, long start, Point stored, long uptime)
+            throws IOException, InterruptedException {
         try {
             if (intact != null) {
                 if (intact.isDone()) {
@@ -101,35 +122,46 @@ final class Bases implements AutoCloseable {
             } else if (upload != null) {
                 if (upload.isDone()) {
                     ArchiveFile base = upload.get();
-                    newest(base.last() >= start ? base : newest);
+                    newest(base.timeline() == owner.timeline() && base.last() >= start ? base : newest);
                     upload = null;
                     problem = "";
-                    pruneAt = System.nanoTime();
                 }
             } else if (download != null) {
-                if (!member.equals(source) && System.nanoTime() - pieceAt > STALL_NANOS) {
+                if (!member.equals(source) && clock.nanos() - pieceAt > STALL_NANOS) {
                     call.cancel(new IOException("the member has stopped answering"));
                 }
-                // A base that is ahead of the stored log would make the entries before it look lost.
-                if (download.isDone() && download.get().base().last() <= stored.index()) {
-                    Download done = download.get();
-                    download = null;
-                    upload = thread.submit(() -> upload(done));
+                if (download.isDone()) {
+                    endDownload(download.get(), owner, stored, uptime);
                 }
-            } else if (due(stored) && System.nanoTime() - notBefore >= 0) {
+            } else if (due(stored, uptime) && clock.nanos() - notBefore >= 0) {
+                requested = false;
+                limit = Long.MAX_VALUE;
                 source = member;
-                pieceAt = System.nanoTime();
+                pieceAt = clock.nanos();
                 call = Context.ROOT.withCancellation();
                 Context.CancellableContext context = call;
-                download = thread.submit(() -> download(member, owner, context));
+                download = thread.submit(() -> download(member, proven, owner, context));
             }
         } catch (ExecutionException e) {
             download = null;
             upload = null;
-            notBefore = System.nanoTime() + RETRY_NANOS;
+            notBefore = clock.nanos() + RETRY_NANOS;
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             problem = "cannot take a base snapshot: "
                     + (cause instanceof StatusRuntimeException status ? LogSource.reason(status) : cause.toString());
+        }
+    }
+
+    private void endDownload(Download done, Owner owner, Point stored, long uptime) throws IOException {
+        if (done.base().last() > limit) {
+            Files.deleteIfExists(done.file());
+            download = null;
+            requested = true;
+        } else if (done.base().last() <= stored.index()) {
+            // Not earlier: a base that is ahead of the stored log would make the entries before it look lost.
+            download = null;
+            upload = thread.submit(() ->
+                    upload(new Download(done.file(), done.base().storedIn(owner.timeline(), uptime))));
         }
     }
 
@@ -152,16 +184,16 @@ final class Bases implements AutoCloseable {
         return problem;
     }
 
-    private boolean due(Point stored) {
-        if (newest == null) {
-            return true;
-        }
-        // The second term applies if the base's time is from a clock that was ahead.
-        long age = Math.max(stored.time() - newest.time(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - newestAt));
-        return stored.index() > newest.last() && age >= settings.baseInterval().toMillis();
+    private boolean due(Point stored, long uptime) {
+        return newest == null
+                || (stored.index() > newest.last()
+                        && (requested
+                                || uptime - newest.uptime()
+                                        >= settings.baseInterval().toMillis()));
     }
 
-    private Download download(Client member, Owner owner, Context.CancellableContext context) throws IOException {
+    private Download download(Client member, MemberTerm proven, Owner owner, Context.CancellableContext context)
+            throws IOException {
         log.accept("taking a base snapshot");
         Path file = destination.newFile();
         Context outer = context.attach();
@@ -172,10 +204,10 @@ final class Bases implements AutoCloseable {
             long time;
             try (OutputStream out = Files.newOutputStream(file)) {
                 pieces.next().getBlob().writeTo(out);
-                time = now(member, owner.clusterId());
-                long reportedAt = System.nanoTime();
+                time = now(member, proven, owner.clusterId());
+                long reportedAt = clock.nanos();
                 while (pieces.hasNext()) {
-                    pieceAt = System.nanoTime();
+                    pieceAt = clock.nanos();
                     SnapshotResponse piece = pieces.next();
                     piece.getBlob().writeTo(out);
                     if (pieceAt - reportedAt >= PROGRESS_NANOS) {
@@ -195,9 +227,11 @@ final class Bases implements AutoCloseable {
     }
 
     /** By the member's clock, as the times of entries are. */
-    private static long now(Client member, long clusterId) throws IOException {
+    private static long now(Client member, MemberTerm proven, long clusterId) throws IOException {
         ReadLogResponse position = LogSource.read(member, ReadLogRequest.getDefaultInstance());
-        if (position.getHeader().getClusterId() != clusterId || position.getCompleteUntil() == 0) {
+        if (position.getHeader().getClusterId() != clusterId
+                || !MemberTerm.of(position).equals(proven)
+                || position.getCompleteUntil() == 0) {
             throw new IOException("the member has changed");
         }
         return position.getCompleteUntil() + 1;
@@ -211,31 +245,6 @@ final class Bases implements AutoCloseable {
             return done.base();
         } finally {
             Files.deleteIfExists(done.file());
-        }
-    }
-
-    /** The time up to which points have expired, if pruning is due: after a new base, and when the retention has passed a base. */
-    OptionalLong expiryIfDue(long now) {
-        if (System.nanoTime() - pruneAt < 0 || newest == null || download != null || upload != null) {
-            return OptionalLong.empty();
-        }
-        pruneAt = System.nanoTime() + Math.max(PRUNE_NANOS, settings.retention().toNanos() / 100);
-        return OptionalLong.of(now - settings.retention().toMillis());
-    }
-
-    /** Deletes in the background what no point from a time on needs. */
-    void prune(long time) {
-        thread.execute(() -> delete(time));
-    }
-
-    private void delete(long time) {
-        try (ArchiveStore store = destination.open()) {
-            int deleted = Retention.prune(store, time, log);
-            if (deleted > 0) {
-                log.accept("deleted " + deleted + " expired files");
-            }
-        } catch (IOException e) {
-            log.accept("cannot delete expired files: " + e);
         }
     }
 

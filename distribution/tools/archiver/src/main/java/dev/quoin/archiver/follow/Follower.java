@@ -1,14 +1,17 @@
 package dev.quoin.archiver.follow;
 
+import dev.quoin.api.env.Clock;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Segments;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.rpc.archive.LogPoint;
 import dev.quoin.rpc.archive.LogSegment;
 import dev.quoin.rpc.archive.ReadLogRequest;
@@ -17,8 +20,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** An archiver's place in the log, and one step from it. Every step can be repeated after a failure. One thread. */
 final class Follower {
@@ -27,26 +32,41 @@ final class Follower {
 
     private static final long CHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /** After this time without a response the member may have been restored, with the ID and term that it had. */
+    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
     /** A batch below this size is not followed by another request at once. */
     private static final int BUSY_BYTES = 256 << 10;
 
     private final ArchiveStore store;
     private final LogSource source;
     private final Bases bases;
-    private final Hashes hashes;
+    private final Pruner pruner;
+    private final Archiver.Settings settings;
+    private final Clock clock;
     private final Consumer<String> log;
-    private final Owner owner;
+    private final ManifestWriter manifest;
+    private final Clocks clocks;
+    private final long retention;
+    private Owner owner;
+    private Hashes hashes;
     private SegmentWriter segments;
 
     /** The stored log has no hole after this entry. */
     private long start;
 
     private LogPoint received;
+    private Timeline.@Nullable Request lastRequest;
+
+    /** The member whose log is known to continue {@link #received}. */
+    private @Nullable MemberTerm proven;
+
+    private boolean reachable = true;
     private long receivedUntil;
     private long storedUntil;
-    private long keptFrom;
-    private long flushAt = System.nanoTime();
-    private long checkAt = System.nanoTime() + CHECK_NANOS;
+    private long readAt;
+    private long flushAt;
+    private long checkAt;
 
     /** The index that the stored log must reach for the hash that was answered; 0 while there is none. */
     private long hashIndex;
@@ -54,51 +74,61 @@ final class Follower {
     private long gaps;
     private String endpoint = "";
 
-    /** Finds where the archive ends, or begins one. */
-    Follower(ArchiveStore store, LogSource source, Bases bases, Consumer<String> log) throws IOException {
+    /** Finds where the archive ends. It writes nothing, so that a full disk does not keep it from pruning. */
+    Follower(
+            ArchiveStore store,
+            LogSource source,
+            Bases bases,
+            Pruner pruner,
+            Archiver.Settings settings,
+            Clock clock,
+            Consumer<String> log)
+            throws IOException {
         this.store = store;
         this.source = source;
         this.bases = bases;
+        this.pruner = pruner;
+        this.settings = settings;
+        this.clock = clock;
         this.log = log;
         Catalog catalog = Catalog.read(store);
-        Manifest manifest = catalog.manifest().orElse(null);
-        Point end = catalog.end();
-        if (!catalog.foreign().isEmpty()) {
-            log.accept("ignoring " + catalog.foreign().size() + " files of another archive, such as "
-                    + catalog.foreign().get(0).name());
-        }
-        if (manifest == null && end.index() > 0) {
-            throw new RefusedException("the archive has lost its " + Manifest.NAME
-                    + "; it can be restored, but not continued: use a new directory");
-        }
-        ReadLogResponse now = position();
-        owner = manifest == null
-                ? new Owner(Manifest.newArchive(), now.getHeader().getClusterId())
-                : new Owner(manifest.archive(), Long.parseUnsignedLong(manifest.clusterId(), 16));
-        keptFrom = manifest == null ? 0 : manifest.keptFrom();
+        catalog.requireContinuable();
+        catalog.foreignWarning().ifPresent(log);
+        ReadLogResponse now = source.position();
+        Manifest found = catalog.manifest()
+                .orElseGet(() -> Manifest.of(Manifest.newArchive(), Timeline.of(1, "", clusterOf(now))));
+        Timeline timeline = found.current();
+        long began = clock.nanos();
+        long uptime = catalog.uptime();
+        manifest = new ManifestWriter(found, () -> uptime + TimeUnit.NANOSECONDS.toMillis(clock.nanos() - began));
+        clocks = new Clocks(clock, found.clockErrors(), timeline.completeUntil(), log);
+        retention = settings.retentionMillis(found);
+        readAt = began;
+        flushAt = began;
+        checkAt = began + CHECK_NANOS;
+        owner = Owner.of(found.archive(), timeline);
         requireCluster(now);
-        hashes = new Hashes(manifest == null ? null : manifest.hash());
-        if (manifest == null || end.index() == 0) {
-            received = now.getBatch().getLast();
-            start = received.getIndex();
-            segments = new SegmentWriter(
-                    store, owner, new Point(start, now.getBatch().getRevision(), 0));
-            writeManifest();
-            return;
-        }
-        start = Math.max(end.index(), manifest.index());
-        received = manifest.index() == start
-                ? manifest.last()
+        Point end = catalog.end();
+        start = Math.max(end.index(), timeline.index());
+        received = timeline.index() == start
+                ? timeline.last()
                 : LogPoint.newBuilder().setIndex(start).build();
         segments = new SegmentWriter(store, owner, new Point(start, end.revision(), end.time()));
-        storedUntil = manifest.completeUntil();
-        resume(catalog);
+        hashes = new Hashes(end.index() == 0 ? null : timeline.hash(), clock);
+        if (end.index() == 0) {
+            moveTo(now, Continuity.find(source, now));
+        } else {
+            storedUntil = timeline.completeUntil();
+            resume(catalog, timeline);
+        }
+        log.accept("the retention is " + ClockError.describe(retention));
     }
 
     /** Goes on from the newest base, unless a file after it is lost. */
-    private void resume(Catalog catalog) throws IOException {
+    private void resume(Catalog catalog, Timeline timeline) throws IOException {
         Optional<ArchiveFile> last = catalog.segmentWith(start);
         try {
+            lastRequest = Continuity.stored(store, catalog, timeline, start);
             if (last.isPresent()) {
                 LogSegment segment = Segments.read(store, last.get());
                 received = segment.getBatches(segment.getBatchesCount() - 1).getLast();
@@ -116,88 +146,139 @@ final class Follower {
         }
     }
 
-    private ReadLogResponse position() throws IOException {
-        ReadLogResponse now = source.read(ReadLogRequest.getDefaultInstance());
-        if (now.getState() != ReadLogResponse.State.CONTINUES) {
-            throw new IOException(source.endpoint() + " is catching up");
-        }
-        return now;
+    private static long clusterOf(ReadLogResponse response) {
+        return response.getHeader().getClusterId();
     }
 
     private void requireCluster(ReadLogResponse response) throws RefusedException {
-        if (response.getHeader().getClusterId() != owner.clusterId()) {
+        long cluster = clusterOf(response);
+        if (cluster != owner.clusterId() && cluster != settings.acceptedCluster()) {
             throw new RefusedException("the archive is of cluster " + Long.toHexString(owner.clusterId()) + ", but "
-                    + source.endpoint() + " is in cluster "
-                    + Long.toHexString(response.getHeader().getClusterId())
-                    + "; give each cluster a directory of its own, also a restored one");
+                    + source.endpoint() + " is in cluster " + Long.toHexString(cluster)
+                    + "; give each cluster a directory of its own, or if it was restored from the first, run"
+                    + " 'quoin archive run' with --accept-cluster=" + Long.toHexString(cluster));
         }
     }
 
     /** Returns whether there is more to read at once. */
     boolean advance() throws IOException, InterruptedException {
-        if (segments.full() || System.nanoTime() - flushAt >= 0) {
-            flushAndPrune();
+        if (reachable) {
+            pruner.pruneIfDue(manifest, retention);
+        }
+        if (segments.full() || clock.nanos() - flushAt >= 0) {
+            flush(false);
             checkIfDue();
         }
         boolean hashed = hashes.answered();
-        ReadLogResponse response = source.read(ReadLogRequest.newBuilder()
-                .setAfter(received)
-                .setStoredUntil(bases.newest() == null ? 0 : stored().time())
-                .build());
+        long sent = clock.nanos();
+        ReadLogResponse response = read();
         requireCluster(response);
-        if (response.getState() == ReadLogResponse.State.DIVERGED
-                || response.getHeader().getRevision() < segments.stored().revision()) {
-            throw new RefusedException("the log of " + source.endpoint()
-                    + " does not continue the archive, which ends at entry " + received.getIndex()
-                    + ": the cluster was restored or created again; give it a new directory");
+        if (response.getCompleteUntil() > 0 && clocks.observe(source.endpoint(), response.getCompleteUntil(), sent)) {
+            // A replay up to a time stops at the first later entry, so the times from here on need a base of their own.
+            bases.request();
+        }
+        if (!continues(response)) {
+            return true;
         }
         if (!source.endpoint().equals(endpoint)) {
             endpoint = source.endpoint();
             log.accept("following cluster " + Long.toHexString(owner.clusterId()) + " at " + endpoint + " after entry "
-                    + received.getIndex());
+                    + received.getIndex() + " of timeline " + owner.timeline());
         }
-        if (response.getState() != ReadLogResponse.State.CONTINUES) {
-            skipGap();
-            return true;
-        }
+        LogPoint last = response.getBatch().getLast();
+        lastRequest = Continuity.last(response.getBatch(), last.getIndex(), lastRequest);
         segments.add(response.getBatch());
-        received = response.getBatch().getLast();
+        received = last;
         if (response.getCompleteUntil() > 0) {
             receivedUntil = response.getCompleteUntil();
+            if (hashed && hashes.answered() && hashIndex == 0) {
+                hashIndex = response.getAppliedIndex();
+            }
         }
-        if (hashed && hashIndex == 0 && response.getCompleteUntil() > 0) {
-            hashIndex = response.getAppliedIndex();
-        }
-        Point end = stored();
-        bases.advance(source.member(), owner, start, end);
+        bases.advance(source.member(), MemberTerm.of(response), owner, start, stored(), manifest.uptime());
         ArchiveFile base = bases.newest();
         if (base != null) {
             hashes.askIfDue(source.member(), base, segments.stored().revision());
         }
-
         return received.getIndex() < response.getAppliedIndex()
                 || response.getBatch().getSerializedSize() >= BUSY_BYTES;
     }
 
-    /** The manifest first, so that a base that has expired never looks lost. */
-    private void flushAndPrune() throws IOException {
-        OptionalLong expiry = bases.expiryIfDue(stored().time());
-        ArchiveFile base = bases.newest();
-        if (base != null) {
-            keptFrom = Math.max(keptFrom == 0 ? base.time() : keptFrom, expiry.orElse(0));
+    private ReadLogResponse read() throws IOException {
+        try {
+            ReadLogResponse response = source.read(ReadLogRequest.newBuilder()
+                    .setAfter(received)
+                    .setStoredUntil(bases.newest() == null ? 0 : stored().time())
+                    .build());
+            reachable = true;
+            return response;
+        } catch (IOException e) {
+            if (reachable) {
+                // The cluster may be lost, and a restore by time needs to know until when it was idle.
+                flush(true);
+                reachable = false;
+            }
+            throw e;
         }
-        flush();
-        expiry.ifPresent(bases::prune);
+    }
+
+    /** Whether the response can be appended. If not, this has prepared the next request. */
+    private boolean continues(ReadLogResponse response) throws IOException {
+        String differs = "the log of " + source.endpoint() + " does not continue entry " + received.getIndex()
+                + ": the cluster was forced, restored or created again";
+        if (clusterOf(response) != owner.clusterId()) {
+            beginTimeline("the cluster's ID has changed to " + Long.toHexString(clusterOf(response)));
+            return false;
+        }
+        if (response.getState() == ReadLogResponse.State.DIVERGED
+                || response.getHeader().getRevision() < segments.receivedRevision()) {
+            beginTimeline(differs);
+            return false;
+        }
+        if (response.getState() != ReadLogResponse.State.CONTINUES) {
+            skipGap();
+            return false;
+        }
+        MemberTerm member = MemberTerm.of(response);
+        if (!member.equals(proven) || clock.nanos() - readAt >= PAUSE_NANOS) {
+            Continuity.Proof proof = Continuity.prove(source, lastRequest, received.getIndex());
+            if (proof.verdict() == Continuity.Verdict.DIFFERS) {
+                beginTimeline(differs);
+                return false;
+            }
+            if (proof.verdict() == Continuity.Verdict.UNKNOWN && !member.equals(proven)) {
+                beginTimeline("no member has the entries to prove that its log continues entry " + received.getIndex());
+                return false;
+            }
+            if (proof.member() != null && !proof.member().equals(proven)) {
+                forgetWorkAhead();
+                proven = proof.member();
+            }
+        }
+        readAt = clock.nanos();
+        return member.equals(proven);
+    }
+
+    /** A base or hash that is ahead of {@link #received} may hold entries that the next member's log does not. */
+    private void forgetWorkAhead() {
+        bases.discardAfter(received.getIndex());
+        if (hashIndex == 0) {
+            hashes.reset();
+        }
     }
 
     /** Requests a new base if the newest one, or a segment after it, has been deleted. */
     private void checkIfDue() throws IOException {
         ArchiveFile base = bases.newest();
-        if (base == null || System.nanoTime() - checkAt < 0) {
+        if (base == null || clock.nanos() - checkAt < 0) {
             return;
         }
-        checkAt = System.nanoTime() + CHECK_NANOS;
-        Optional<Catalog.Span> span = Catalog.read(store).spans().stream()
+        checkAt = clock.nanos() + CHECK_NANOS;
+        Catalog catalog = Catalog.read(store);
+        if (catalog.manifest().isEmpty()) {
+            flush(true);
+        }
+        Optional<Catalog.Span> span = catalog.spans().stream()
                 .filter(any -> any.bases().contains(base))
                 .findAny();
         if (span.isEmpty() || span.get().damaged()) {
@@ -211,60 +292,97 @@ final class Follower {
     }
 
     private void skipGap() throws IOException {
-        flush();
-        ReadLogResponse now = position();
-        requireCluster(now);
-        LogPoint next = now.getBatch().getLast();
-        if (next.getIndex() <= received.getIndex()) {
+        flush(true);
+        ReadLogResponse now = source.position();
+        long next = now.getBatch().getLast().getIndex();
+        if (clusterOf(now) != owner.clusterId() || next <= received.getIndex()) {
             throw new IOException(source.endpoint() + " is catching up");
         }
-        ArchiveFile gap = new ArchiveFile(
+        Timeline.Request request = Continuity.find(source, now);
+        ArchiveFile gap = owner.file(
                 Kind.GAP,
                 received.getIndex() + 1,
-                next.getIndex(),
-                now.getBatch().getRevision(),
-                now.getCompleteUntil(),
-                owner.archive());
+                new Point(next, now.getBatch().getRevision(), now.getCompleteUntil()));
         store.put(gap.name(), InputStream.nullInputStream(), 0);
         log.accept("gap: the cluster no longer has entries " + gap.first() + " to " + gap.last()
                 + "; going on from a new base snapshot");
         gaps++;
-        received = next;
-        start = next.getIndex();
-        segments = new SegmentWriter(store, owner, segments.stored().max(gap.end()));
-        bases.newest(null);
-        hashes.reset();
-        hashIndex = 0;
-        writeManifest();
+        forgetWorkAhead();
+        moveTo(now, request);
+        flush(false);
     }
 
-    /** Stores all that was read. */
-    void flush() throws IOException {
+    private void beginTimeline(String reason) throws IOException {
+        flush(true);
+        ReadLogResponse now = source.position();
+        requireCluster(now);
+        Timeline.Request request = Continuity.find(source, now);
+        Timeline next = Timeline.of(owner.timeline() + 1, reason, clusterOf(now))
+                .reaching(now.getBatch().getLast(), request, 0, null);
+        manifest.write(store, before -> before.with(next));
+        log.accept("warning: " + reason + "; beginning timeline " + next.number()
+                + " with a new base snapshot. Timeline " + owner.timeline() + " stays restorable");
+        owner = Owner.of(owner.archive(), next);
+        hashes = new Hashes(null, clock);
+        bases.discardAfter(-1);
+        receivedUntil = 0;
+        storedUntil = 0;
+        endpoint = "";
+        moveTo(now, request);
+    }
+
+    /** Goes on after a member's last entry, which needs a new base. */
+    private void moveTo(ReadLogResponse position, Timeline.@Nullable Request request) {
+        received = position.getBatch().getLast();
+        lastRequest = request;
+        proven = MemberTerm.of(position);
+        start = received.getIndex();
+        segments = new SegmentWriter(
+                store, owner, new Point(start, position.getBatch().getRevision(), 0));
+        bases.newest(null);
+    }
+
+    /**
+     * Stores all that was read.
+     *
+     * @param always whether to write the manifest even if nothing but time has passed
+     */
+    void flush(boolean always) throws IOException {
         segments.flush();
         if (hashIndex != 0) {
             hashes.accept();
             hashIndex = 0;
         }
-        writeManifest();
-        flushAt = System.nanoTime() + FLUSH_NANOS;
-    }
-
-    private void writeManifest() throws IOException {
         long until = receivedUntil > 0 ? receivedUntil : storedUntil;
-        Manifest.of(owner.archive(), owner.clusterId(), received, until, keptFrom, hashes.recorded())
-                .write(store);
+        Manifest before = manifest.get();
+        if (always || !progress(before.current().completeUntil()).apply(before).equals(before)) {
+            manifest.write(store, progress(until));
+        }
         storedUntil = until;
+        flushAt = clock.nanos() + FLUSH_NANOS;
     }
 
-    /** The end of the stored log. A member whose clock is or was ahead must neither expire the history nor hide the lag. */
+    private UnaryOperator<Manifest> progress(long until) {
+        ArchiveFile base = bases.newest();
+        return before -> (before.hadBase() || base == null ? before : before.withOldest(base.position()))
+                .with(before.current().reaching(received, lastRequest, until, hashes.recorded()))
+                .withRetention(retention)
+                .withClockErrors(clocks.errors());
+    }
+
+    /** The end of the stored log. A member whose clock is or was ahead must not hide the lag. */
     Point stored() {
         Point end = segments.stored();
-        long now = System.currentTimeMillis();
+        long now = clock.wallMillis();
         long time = end.time() > now ? storedUntil : Math.max(end.time(), storedUntil);
         return new Point(end.index(), end.revision(), Math.min(time, now));
     }
 
     long gaps() {
         return gaps;
+    }
+
+    int timeline() {
+        return owner.timeline();
     }
 }

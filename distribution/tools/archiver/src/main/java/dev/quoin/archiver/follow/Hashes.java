@@ -1,7 +1,8 @@
 package dev.quoin.archiver.follow;
 
+import dev.quoin.api.env.Clock;
 import dev.quoin.archiver.store.ArchiveFile;
-import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.client.Client;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
@@ -20,20 +21,23 @@ final class Hashes {
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int CALL_MINUTES_MAX = 30;
 
+    private final Clock clock;
     private @Nullable CompletableFuture<TimedResponse> call;
     private @Nullable Client asked;
     private long callBase;
-    private long notBefore = System.nanoTime();
-    private Manifest.@Nullable Hash recorded;
+    private long notBefore;
+    private Timeline.@Nullable Hash recorded;
 
     private record TimedResponse(HashKVResponse response, long nanos) {}
 
-    Hashes(Manifest.@Nullable Hash recorded) {
+    Hashes(Timeline.@Nullable Hash recorded, Clock clock) {
+        this.clock = clock;
+        notBefore = clock.nanos();
         this.recorded = recorded;
     }
 
     /** The newest hash whose state the stored log reaches. */
-    Manifest.@Nullable Hash recorded() {
+    Timeline.@Nullable Hash recorded() {
         return recorded;
     }
 
@@ -50,13 +54,13 @@ final class Hashes {
         boolean newBase = recorded == null || recorded.base() != base.last();
         if (call == null
                 && (newBase || Objects.requireNonNull(recorded).revision() < revision)
-                && System.nanoTime() - notBefore >= 0) {
-            long began = System.nanoTime();
+                && clock.nanos() - notBefore >= 0) {
+            long began = clock.nanos();
             asked = member;
             callBase = base.last();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES);
             call = member.call(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance(), options)
-                    .thenApply(response -> new TimedResponse(response, System.nanoTime() - began));
+                    .thenApply(response -> new TimedResponse(response, clock.nanos() - began));
         }
     }
 
@@ -65,21 +69,21 @@ final class Hashes {
         CompletableFuture<TimedResponse> ended = Objects.requireNonNull(call);
         call = null;
         if (ended.isCompletedExceptionally()) {
-            notBefore = System.nanoTime() + RETRY_NANOS;
+            notBefore = clock.nanos() + RETRY_NANOS;
             return;
         }
         HashKVResponse response = ended.join().response();
-        notBefore = System.nanoTime() + PAUSE_FACTOR * ended.join().nanos();
-        recorded = new Manifest.Hash(
+        notBefore = clock.nanos() + PAUSE_FACTOR * ended.join().nanos();
+        recorded = new Timeline.Hash(
                 callBase,
                 response.getHeader().getRevision(),
                 response.getCompactRevision(),
                 Integer.toUnsignedLong(response.getHash()));
     }
 
-    /** Forgets a call whose state may be in a gap, and asks again as soon as there is a base. */
+    /** Forgets a call whose state may be in a gap or another timeline, and asks again as soon as there is a base. */
     void reset() {
         call = null;
-        notBefore = System.nanoTime();
+        notBefore = clock.nanos();
     }
 }

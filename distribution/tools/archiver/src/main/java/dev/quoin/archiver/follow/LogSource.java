@@ -47,11 +47,14 @@ final class LogSource implements AutoCloseable {
             try {
                 ReadLogResponse response = read(members.get(asked), request);
                 answered = true;
-                current = asked;
                 if (response.getState() != ReadLogResponse.State.COMPACTED) {
+                    current = asked;
                     return response;
                 }
-                compacted = response;
+                if (compacted == null) {
+                    current = asked;
+                    compacted = response;
+                }
             } catch (StatusRuntimeException e) {
                 failures.add(endpoints.get(asked) + ": " + reason(e));
                 refusals += isRefusal(e.getStatus().getCode()) ? 1 : 0;
@@ -63,6 +66,24 @@ final class LogSource implements AutoCloseable {
         String message = "cannot read the log: " + String.join("; ", failures);
         // Later the same answers can come from a bundle that is stopped for a while.
         throw refusals == members.size() && !answered ? new RefusedException(message) : new IOException(message);
+    }
+
+    /** Names the last entry that a member has applied. */
+    ReadLogResponse position() throws IOException {
+        ReadLogResponse now = read(ReadLogRequest.getDefaultInstance());
+        if (now.getState() != ReadLogResponse.State.CONTINUES) {
+            throw new IOException(endpoint() + " is catching up");
+        }
+        return now;
+    }
+
+    /** Asks no other member. */
+    ReadLogResponse readCurrent(ReadLogRequest request) throws IOException {
+        try {
+            return read(member(), request);
+        } catch (StatusRuntimeException e) {
+            throw new IOException("cannot read the log: " + endpoint() + ": " + reason(e), e);
+        }
     }
 
     static ReadLogResponse read(Client member, ReadLogRequest request) {

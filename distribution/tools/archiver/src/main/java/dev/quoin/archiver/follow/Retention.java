@@ -5,57 +5,102 @@ import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Position;
 import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.Timeline;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
-/** Deletes the files that have expired. */
-final class Retention {
-    private Retention() {}
+/**
+ * The files that come before a base, in its timeline and the earlier ones. They are chosen by positions and by the archive's
+ * uptime, never by a wall clock.
+ *
+ * @param kept the base with which the archive begins without them
+ * @param expired bases first: a base without its segments would look damaged
+ */
+public record Retention(ArchiveFile kept, List<ArchiveFile> expired) {
 
-    /** Deletes what no point from a time on needs, and returns the number of files. */
-    static int prune(ArchiveStore store, long time, Consumer<String> log) throws IOException {
-        Catalog catalog = Catalog.read(store);
-        List<ArchiveFile> bases = catalog.files(Kind.BASE);
-        int first = firstKept(store, bases, time, log);
-        if (first < 0) {
-            return 0;
-        }
+    /** Keeps every point that was the newest at or after an uptime. Empty if no base is that old. */
+    public static Optional<Retention> since(ArchiveStore store, Catalog catalog, long uptime, Consumer<String> log)
+            throws IOException {
+        List<ArchiveFile> bases = catalog.all(Kind.BASE);
+        int first = lastIntact(store, bases, i -> bases.get(i).uptime() <= uptime, log);
         // The recorded hash needs its base, until one is recorded for the next.
-        long hashed =
-                catalog.manifest().map(Manifest::hash).map(Manifest.Hash::base).orElse(-1L);
+        Timeline.Hash hash = catalog.recorded().map(Timeline::hash).orElse(null);
         if (first > 0
-                && bases.get(first - 1).last() == hashed
-                && bases.get(first).last() > hashed) {
+                && hash != null
+                && bases.get(first - 1).position().equals(new Position(catalog.number(), hash.base()))
+                && bases.get(first).last() > hash.base()) {
             first--;
         }
-        long kept = bases.get(first).last();
-        int deleted = 0;
-        // Bases first: a base without its segments would look damaged.
-        for (Kind kind : Kind.values()) {
-            for (ArchiveFile file : catalog.files(kind)) {
-                if (kind == Kind.BASE ? bases.indexOf(file) < first : file.last() <= kept) {
-                    store.delete(file.name());
-                    deleted++;
-                }
-            }
-        }
-        return deleted;
+        return before(catalog, first);
     }
 
-    /** The position of the last intact base up to a time, or -1. The oldest is not read, since nothing can stand in for it. */
-    private static int firstKept(ArchiveStore store, List<ArchiveFile> bases, long time, Consumer<String> log)
+    /** Keeps the newest bases, and more if the oldest of them is damaged. Empty if there are fewer. */
+    public static Optional<Retention> newest(ArchiveStore store, Catalog catalog, int count, Consumer<String> log)
+            throws IOException {
+        List<ArchiveFile> bases = catalog.all(Kind.BASE);
+        return before(catalog, lastIntact(store, bases, i -> i <= bases.size() - count, log));
+    }
+
+    /** -1 if no base is eligible. The oldest is not read, since nothing can stand in for it. */
+    private static int lastIntact(
+            ArchiveStore store, List<ArchiveFile> bases, IntPredicate eligible, Consumer<String> log)
             throws IOException {
         for (int i = bases.size() - 1; i >= 0; i--) {
-            ArchiveFile base = bases.get(i);
-            if (base.time() <= time) {
-                if (i == 0 || Snapshots.intact(store, base)) {
+            if (eligible.test(i)) {
+                if (i == 0 || Snapshots.intact(store, bases.get(i))) {
                     return i;
                 }
-                log.accept(base.name() + " is damaged; keeping the base before it");
+                log.accept(bases.get(i).name() + " is damaged; keeping the base before it");
             }
         }
         return -1;
+    }
+
+    private static Optional<Retention> before(Catalog catalog, int first) {
+        if (first < 0) {
+            return Optional.empty();
+        }
+        List<ArchiveFile> bases = catalog.all(Kind.BASE);
+        ArchiveFile kept = bases.get(first);
+        List<ArchiveFile> expired = new ArrayList<>(bases.subList(0, first));
+        for (Kind kind : List.of(Kind.LOG, Kind.GAP)) {
+            catalog.all(kind).stream()
+                    .filter(file -> file.position().compareTo(kept.position()) <= 0)
+                    .forEach(expired::add);
+        }
+        return Optional.of(new Retention(kept, expired));
+    }
+
+    /** Deletes the files of an archive that no archiver is writing to. */
+    public void prune(ArchiveStore store, Manifest manifest) throws IOException {
+        prune(store, new ManifestWriter(manifest, manifest::uptime));
+    }
+
+    /** The manifest is written first, so that an expired base never looks lost. On a full disk it is written last. */
+    void prune(ArchiveStore store, ManifestWriter manifest) throws IOException {
+        try {
+            record(store, manifest);
+        } catch (IOException full) {
+            delete(store);
+            record(store, manifest);
+            return;
+        }
+        delete(store);
+    }
+
+    private void record(ArchiveStore store, ManifestWriter manifest) throws IOException {
+        manifest.update(store, before -> before.withOldest(kept.position()));
+    }
+
+    private void delete(ArchiveStore store) throws IOException {
+        for (ArchiveFile file : expired) {
+            store.delete(file.name());
+        }
     }
 }

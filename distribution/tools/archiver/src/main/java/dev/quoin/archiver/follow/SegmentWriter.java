@@ -22,7 +22,7 @@ final class SegmentWriter {
     static final int PARTS_MAX = 100;
 
     private final ArchiveStore store;
-    private final String archive;
+    private final Owner owner;
     private final LogSegment.Builder pending = LogSegment.newBuilder();
     private long pendingBytes;
     private Point received;
@@ -37,7 +37,7 @@ final class SegmentWriter {
     /** @param start the state before the first entry that will be added */
     SegmentWriter(ArchiveStore store, Owner owner, Point start) {
         this.store = store;
-        archive = owner.archive();
+        this.owner = owner;
         pending.setClusterId(owner.clusterId());
         received = start;
         stored = start;
@@ -59,6 +59,10 @@ final class SegmentWriter {
         return pendingBytes >= SEGMENT_BYTES;
     }
 
+    long receivedRevision() {
+        return received.revision();
+    }
+
     Point stored() {
         return stored;
     }
@@ -69,7 +73,7 @@ final class SegmentWriter {
             return;
         }
         byte[] encoded = Segments.encode(pending.build());
-        ArchiveFile file = segment(stored.index() + 1);
+        ArchiveFile file = owner.file(ArchiveFile.Kind.LOG, stored.index() + 1, received);
         store.put(file.name(), new ByteArrayInputStream(encoded), encoded.length);
         long bytes = pendingBytes;
         stored = received;
@@ -95,17 +99,11 @@ final class SegmentWriter {
         mergedBytes = 0;
         if (small.size() > 1) {
             ArchiveFile last = small.get(small.size() - 1);
-            ArchiveFile whole = new ArchiveFile(
-                    last.kind(), small.get(0).first(), last.last(), last.revision(), last.time(), archive);
+            ArchiveFile whole = owner.file(ArchiveFile.Kind.LOG, small.get(0).first(), last.end());
             store.put(whole.name(), content.newInput(), content.size());
             for (ArchiveFile part : small) {
                 store.delete(part.name());
             }
         }
-    }
-
-    private ArchiveFile segment(long first) {
-        return new ArchiveFile(
-                ArchiveFile.Kind.LOG, first, received.index(), received.revision(), received.time(), archive);
     }
 }

@@ -10,10 +10,12 @@ import dev.quoin.archiver.store.Catalog.Span;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.Position;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.archiver.store.Steps;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogEntry;
@@ -55,13 +57,10 @@ public final class Restorer {
     public static Catalog catalog(ArchiveStore store, Steps steps) throws IOException {
         Catalog catalog = Catalog.read(store);
         List<ArchiveFile> foreign = catalog.foreign();
-        if (!foreign.isEmpty()) {
-            steps.warn("ignoring " + foreign.size() + " files of another archive, such as "
-                    + foreign.get(0).name());
-        }
-        if (catalog.files(ArchiveFile.Kind.BASE).isEmpty()) {
+        catalog.foreignWarning().ifPresent(steps::warn);
+        if (catalog.all(ArchiveFile.Kind.BASE).isEmpty()) {
             throw new RefusedException(catalog.manifest()
-                    .map(manifest -> manifest.keptFrom() == 0
+                    .map(manifest -> !manifest.hadBase()
                             ? "the archive has no base snapshot yet"
                             : "the archive has lost its base snapshots")
                     .map(reason -> foreign.isEmpty()
@@ -72,8 +71,14 @@ public final class Restorer {
         return catalog;
     }
 
+    /** At the timeline that was last selected or restored; at first the newest. */
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Chooses the timeline for {@link #replay}. */
+    public void select(int timeline) throws RefusedException {
+        catalog = PointSearch.timeline(catalog, timeline);
     }
 
     /** Writes a snapshot of the target, whole or not at all. The file must be on the file system of the scratch directory. */
@@ -90,11 +95,11 @@ public final class Restorer {
 
     /** The caller closes the result. */
     public Replica restore(Target target) throws IOException {
-        Span span = spanWith(target);
-        // A base of the target's own revision may already have later leases and users.
-        List<ArchiveFile> bases = span.bases().stream()
-                .filter(base -> target.compare(base.end()) < (target.kind() == Target.Kind.REVISION ? 0 : 1))
-                .toList();
+        PointSearch found = PointSearch.of(catalog, target);
+        catalog = found.timeline();
+        found.warnings().forEach(steps::warn);
+        Span span = found.span();
+        List<ArchiveFile> bases = found.bases();
         Observer none = (replica, request, wrote) -> {};
         try {
             return replay(bases.isEmpty() ? span.bases().subList(0, 1) : bases, span.end(), target, none);
@@ -109,27 +114,6 @@ public final class Restorer {
                     + "; using a base of " + target + ", which may have later leases and users");
             return replay(own, span.end(), target, none);
         }
-    }
-
-    private Span spanWith(Target target) throws RefusedException {
-        List<Span> spans = catalog.spans();
-        for (int i = spans.size() - 1; i >= 0; i--) {
-            Span span = spans.get(i);
-            if (target.compare(span.start()) > 0) {
-                continue;
-            }
-            if (target.kind() == Target.Kind.LATEST ? span.hole().isEmpty() : target.compare(span.end()) >= 0) {
-                return span;
-            }
-            throw new RefusedException("cannot restore " + target + ": "
-                    + (span.hole().isEmpty() ? "the archive ends before it" : span.hole())
-                    + "; the last point that can be restored before it is " + span.end()
-                    + (i + 1 < spans.size()
-                            ? ", and the next is " + spans.get(i + 1).start()
-                            : ""));
-        }
-        throw new RefusedException("cannot restore " + target + ": the archive begins with "
-                + spans.get(0).start());
     }
 
     /**
@@ -182,7 +166,9 @@ public final class Restorer {
         steps.begin("Reading " + base.name(), 0);
         try (InputStream content = store.get(base.name())) {
             Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
-            if (!Snapshots.describe(file, base.time(), base.archive()).equals(base)) {
+            if (!Snapshots.describe(file, base.time(), base.archive())
+                    .storedIn(base.timeline(), base.uptime())
+                    .equals(base)) {
                 throw new DamagedFileException(base, "it holds another state than its name says");
             }
             return Snapshots.read(file);
@@ -232,10 +218,15 @@ public final class Restorer {
 
     /** Lists the files again after one was not found, and throws if that is because the state after an entry has expired. */
     private void refresh(long index) throws IOException {
-        catalog = Catalog.read(store);
-        List<ArchiveFile> bases = catalog.files(ArchiveFile.Kind.BASE);
-        long keptFrom = Manifest.read(store).map(Manifest::keptFrom).orElse(0L);
-        if (!bases.isEmpty() && bases.get(0).last() > index && bases.get(0).time() <= keptFrom) {
+        catalog = Catalog.read(store).timeline(catalog.number());
+        List<ArchiveFile> bases = catalog.all(ArchiveFile.Kind.BASE);
+        // Read again: the archiver raises its oldest base before it prunes.
+        Manifest manifest = Manifest.read(store).orElse(null);
+        if (!bases.isEmpty()
+                && bases.get(0).position().compareTo(new Position(catalog.number(), index)) > 0
+                && manifest != null
+                && manifest.hadBase()
+                && !manifest.expectsBaseBefore(bases.get(0))) {
             throw new ExpiredException(bases.get(0).end());
         }
     }
@@ -245,7 +236,7 @@ public final class Restorer {
                 .orElseThrow(() -> new FileNotFoundException("the segment with entry " + index + " is missing"));
         LogSegment segment = Segments.read(store, file);
         String cluster = Long.toHexString(segment.getClusterId());
-        if (!catalog.manifest().map(Manifest::clusterId).orElse(cluster).equals(cluster)) {
+        if (!catalog.recorded().map(Timeline::clusterId).orElse(cluster).equals(cluster)) {
             throw new DamagedFileException(file, "it is of cluster " + cluster);
         }
         return segment;

@@ -2,11 +2,23 @@ package dev.quoin.archiver.replay;
 
 import dev.quoin.archiver.store.Point;
 
-/** The point to restore. */
-public record Target(Kind kind, long value) {
+/**
+ * The point to restore.
+ *
+ * @param timeline 0 for the only one that has the point, and with {@code LATEST} for the newest
+ */
+public record Target(Kind kind, long value, int timeline) {
 
     /** The end of the archive. */
     public static final Target LATEST = new Target(Kind.LATEST, 0);
+
+    public Target(Kind kind, long value) {
+        this(kind, value, 0);
+    }
+
+    public Target in(int number) {
+        return new Target(kind, value, number);
+    }
 
     /** What the value is. */
     public enum Kind {

@@ -10,8 +10,10 @@ import dev.quoin.archiver.store.Catalog.Span;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Steps;
+import dev.quoin.archiver.store.Timeline;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks every file of an archive, restores its newest point, and on the way compares the hash that the cluster gave. */
+/** Checks every file of an archive, restores the newest point of a timeline, and on the way compares the hash that the cluster gave. */
 public final class Verification {
 
     private static final int ATTEMPTS_MAX = 3;
@@ -34,19 +36,26 @@ public final class Verification {
      * @param restored null if the replay failed
      * @param hash the hash that matched, or null
      */
-    public record Result(@Nullable Point restored, Manifest.@Nullable Hash hash, List<String> problems) {}
+    public record Result(@Nullable Point restored, Timeline.@Nullable Hash hash, List<String> problems) {}
 
     private Verification() {}
 
-    public static Result run(ArchiveStore store, Scratch scratch, Steps steps) throws IOException {
+    /** Restores the given timeline, or the newest for 0. */
+    public static Result run(ArchiveStore store, int timeline, Scratch scratch, Steps steps) throws IOException {
         Restorer restorer = new Restorer(store, scratch, steps);
         Verification verification = new Verification();
         verification.checkFiles(store, restorer, steps);
+        try {
+            restorer.select(timeline == 0 ? restorer.catalog().number() : timeline);
+        } catch (RefusedException e) {
+            verification.problems.add(String.valueOf(e.getMessage()));
+            return new Result(null, null, verification.problems);
+        }
         for (int attempt = 1; ; attempt++) {
             try {
                 return verification.restore(restorer);
             } catch (ExpiredException e) {
-                if (attempt == ATTEMPTS_MAX) {
+                if (attempt == ATTEMPTS_MAX || restorer.catalog().spans().isEmpty()) {
                     throw e;
                 }
             }
@@ -55,16 +64,13 @@ public final class Verification {
 
     private void checkFiles(ArchiveStore store, Restorer restorer, Steps steps) throws IOException {
         Catalog catalog = restorer.catalog();
-        catalog.spans().stream().filter(Span::damaged).map(Span::hole).forEach(problems::add);
-        // Read again: the archiver raises it before it prunes.
-        long keptFrom = Manifest.read(store).map(Manifest::keptFrom).orElse(0L);
-        Point first = catalog.spans().get(0).start();
-        if (keptFrom != 0 && first.time() > keptFrom) {
-            problems.add("a base snapshot is missing: the archive should reach back to " + Point.format(keptFrom)
-                    + ", but begins with " + first);
+        for (Catalog timeline : catalog.timelines()) {
+            timeline.spans().stream().filter(Span::damaged).map(Span::hole).forEach(problems::add);
         }
+        // Read again: the archiver raises its oldest base before it prunes.
+        Manifest.read(store).ifPresent(manifest -> checkBases(catalog, manifest));
         for (Kind kind : List.of(Kind.BASE, Kind.LOG)) {
-            List<ArchiveFile> files = catalog.files(kind);
+            List<ArchiveFile> files = catalog.all(kind);
             LongConsumer done = steps.begin("Checking the files", files.size());
             for (int i = 0; i < files.size(); i++) {
                 try {
@@ -83,9 +89,25 @@ public final class Verification {
         }
     }
 
+    private void checkBases(Catalog catalog, Manifest manifest) {
+        ArchiveFile first = catalog.all(Kind.BASE).get(0);
+        if (manifest.expectsBaseBefore(first)) {
+            problems.add("a base snapshot is missing: the archive should reach further back, but begins with "
+                    + first.end());
+        }
+        for (Timeline timeline : catalog.manifest().map(Manifest::timelines).orElse(List.of())) {
+            // A hash is recorded only after a base.
+            if (timeline.number() > first.timeline()
+                    && timeline.hash() != null
+                    && catalog.timeline(timeline.number()).spans().isEmpty()) {
+                problems.add("timeline " + timeline.number() + " has lost its base snapshots");
+            }
+        }
+    }
+
     private Result restore(Restorer restorer) throws IOException {
-        Manifest.Hash expected =
-                restorer.catalog().manifest().map(Manifest::hash).orElse(null);
+        Timeline.Hash expected =
+                restorer.catalog().recorded().map(Timeline::hash).orElse(null);
         found = null;
         List<Span> spans = restorer.catalog().spans();
         Span span = spans.get(spans.size() - 1);
@@ -122,7 +144,7 @@ public final class Verification {
     }
 
     /** etcd's hash of a revision depends on the last compaction. */
-    private void hashIfDue(Replica replica, Manifest.@Nullable Hash expected) throws IOException {
+    private void hashIfDue(Replica replica, Timeline.@Nullable Hash expected) throws IOException {
         if (expected != null
                 && found == null
                 && replica.point().revision() >= expected.revision()

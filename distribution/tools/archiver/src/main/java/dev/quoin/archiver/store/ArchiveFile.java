@@ -13,12 +13,14 @@ import java.util.regex.Pattern;
  * @param last the index of the last entry
  * @param revision the revision after it; a segment may give an earlier one
  * @param time in Unix milliseconds, by when all of it was applied
+ * @param uptime for a base, the archive's {@link Manifest#uptime} when it was stored; else 0
  * @param archive the ID of its archive; empty in format 1
  */
-public record ArchiveFile(Kind kind, long first, long last, long revision, long time, String archive) {
+public record ArchiveFile(
+        Kind kind, long first, long last, long revision, long time, long uptime, int timeline, String archive) {
 
-    private static final Pattern NAME = Pattern.compile(
-            "(base|log|gap)-(\\d{18})-(\\d{18})-r(\\d{1,18})-t(\\d{1,15})(?:-a([0-9a-f]{8}))?(\\.db|\\.gz|)");
+    private static final Pattern NAME = Pattern.compile("(base|log|gap)-(\\d{18})-(\\d{18})-r(\\d{1,18})-t(\\d{1,15})"
+            + "(?:-u(\\d{1,15}))?(?:-n([1-9]\\d{0,8}))?(?:-a([0-9a-f]{8}))?(\\.db|\\.gz|)");
 
     /** What a file holds. */
     public enum Kind {
@@ -33,6 +35,11 @@ public record ArchiveFile(Kind kind, long first, long last, long revision, long 
         }
     }
 
+    /** A file of the first timeline, as in formats 1 and 2. */
+    public ArchiveFile(Kind kind, long first, long last, long revision, long time, String archive) {
+        this(kind, first, last, revision, time, 0, 1, archive);
+    }
+
     /** Empty for any other name. */
     public static Optional<ArchiveFile> parse(String name) {
         Matcher parts = NAME.matcher(name);
@@ -45,21 +52,35 @@ public record ArchiveFile(Kind kind, long first, long last, long revision, long 
                         Long.parseLong(parts.group(3)),
                         Long.parseLong(parts.group(4)),
                         Long.parseLong(parts.group(5)),
-                        Objects.requireNonNullElse(parts.group(6), "")))
+                        Long.parseLong(Objects.requireNonNullElse(parts.group(6), "0")),
+                        Integer.parseInt(Objects.requireNonNullElse(parts.group(7), "1")),
+                        Objects.requireNonNullElse(parts.group(8), "")))
                 .filter(file -> file.name().equals(name));
     }
 
     public String name() {
         return String.format(
                 Locale.ROOT,
-                "%s-%018d-%018d-r%d-t%d%s%s",
+                "%s-%018d-%018d-r%d-t%d%s%s%s%s",
                 kind.name().toLowerCase(Locale.ROOT),
                 first,
                 last,
                 revision,
                 time,
+                uptime == 0 ? "" : "-u" + uptime,
+                timeline == 1 ? "" : "-n" + timeline,
                 archive.isEmpty() ? "" : "-a" + archive,
                 kind.suffix);
+    }
+
+    /** The same content under the name that it has in a timeline. */
+    public ArchiveFile storedIn(int number, long storedAt) {
+        return new ArchiveFile(kind, first, last, revision, time, storedAt, number, archive);
+    }
+
+    /** That of its last entry. */
+    public Position position() {
+        return new Position(timeline, last);
     }
 
     /** The state after it. */

@@ -16,11 +16,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The files of an archive at one moment, and the points that they cover. */
+/** The files of an archive at one moment, and the points that they cover in one of its timelines. */
 public final class Catalog {
 
     private final @Nullable Manifest manifest;
+    private final int number;
+    private final List<ArchiveFile> all;
+
+    /** Those of the timeline. */
     private final List<ArchiveFile> files;
+
     private final List<ArchiveFile> foreign;
 
     /** By first index. After an interrupted merge several hold one entry. */
@@ -30,7 +35,7 @@ public final class Catalog {
      * Points without a hole between them.
      *
      * @param bases oldest first
-     * @param hole why it does not go on; empty if it reaches the end of the archive
+     * @param hole why it does not go on; empty if it reaches the end of the timeline
      * @param damaged whether that is for lack of a file, and not a gap that the archiver recorded
      */
     public record Span(List<ArchiveFile> bases, Point end, String hole, boolean damaged) {
@@ -39,24 +44,12 @@ public final class Catalog {
         }
     }
 
-    private Catalog(@Nullable Manifest manifest, List<String> names) throws RefusedException {
+    private Catalog(@Nullable Manifest manifest, List<ArchiveFile> all, List<ArchiveFile> foreign, int number) {
         this.manifest = manifest;
-        List<ArchiveFile> all = names.stream()
-                .flatMap(name -> ArchiveFile.parse(name).stream())
-                .sorted(Comparator.comparingLong(ArchiveFile::first)
-                        .thenComparingLong(file -> -file.last())
-                        .thenComparingLong(ArchiveFile::time))
-                .toList();
-        Set<String> archives = manifest == null
-                ? all.stream().map(ArchiveFile::archive).collect(Collectors.toSet())
-                : Set.of(manifest.archive());
-        if (archives.size() > 1) {
-            throw new RefusedException("there are files of several archives, and no " + Manifest.NAME
-                    + "; move them apart by the ID at the end of their names");
-        }
-        files = all.stream().filter(file -> archives.contains(file.archive())).toList();
-        foreign =
-                all.stream().filter(file -> !archives.contains(file.archive())).toList();
+        this.all = all;
+        this.foreign = foreign;
+        this.number = number;
+        files = all.stream().filter(file -> file.timeline() == number).toList();
         long covered = 0;
         for (ArchiveFile segment : files(Kind.LOG)) {
             if (segment.last() > covered) {
@@ -66,10 +59,93 @@ public final class Catalog {
         }
     }
 
+    /** At the newest timeline. */
     public static Catalog read(ArchiveStore store) throws IOException {
         // The manifest first: what it names is then in the list.
         Manifest manifest = Manifest.read(store).orElse(null);
-        return new Catalog(manifest, store.list());
+        List<ArchiveFile> listed = store.list().stream()
+                .flatMap(name -> ArchiveFile.parse(name).stream())
+                .sorted(Comparator.comparingInt(ArchiveFile::timeline)
+                        .thenComparingLong(ArchiveFile::first)
+                        .thenComparingLong(file -> -file.last())
+                        .thenComparingLong(ArchiveFile::uptime)
+                        .thenComparingLong(ArchiveFile::time))
+                .toList();
+        Set<String> archives = manifest == null
+                ? listed.stream().map(ArchiveFile::archive).collect(Collectors.toSet())
+                : Set.of(manifest.archive());
+        if (archives.size() > 1) {
+            throw new RefusedException("there are files of several archives, and no " + Manifest.NAME
+                    + "; move them apart by the ID at the end of their names");
+        }
+        List<ArchiveFile> own = listed.stream()
+                .filter(file -> archives.contains(file.archive()))
+                .toList();
+        List<ArchiveFile> foreign = listed.stream()
+                .filter(file -> !archives.contains(file.archive()))
+                .toList();
+        return new Catalog(manifest, own, foreign, newest(manifest, own));
+    }
+
+    private static int newest(@Nullable Manifest manifest, List<ArchiveFile> all) {
+        return Math.max(
+                manifest == null ? 1 : manifest.current().number(),
+                all.isEmpty() ? 1 : all.get(all.size() - 1).timeline());
+    }
+
+    /** The number of the newest timeline, which may have no base yet. */
+    public int newest() {
+        return newest(manifest, all);
+    }
+
+    /** The same files, at another timeline. */
+    public Catalog timeline(int other) {
+        return other == number ? this : new Catalog(manifest, all, foreign, other);
+    }
+
+    /** The timelines that have a base, oldest first. */
+    public List<Catalog> timelines() {
+        return all(Kind.BASE).stream()
+                .map(ArchiveFile::timeline)
+                .distinct()
+                .map(this::timeline)
+                .toList();
+    }
+
+    /** That of the timeline. */
+    public int number() {
+        return number;
+    }
+
+    /** What the manifest has of the timeline. */
+    public Optional<Timeline> recorded() {
+        return manifest().flatMap(present -> present.timeline(number));
+    }
+
+    /** Why the archiver left the timeline; empty if it has not, or the manifest is lost. */
+    public Optional<String> ending() {
+        return manifest().flatMap(present -> present.timeline(number + 1)).map(Timeline::reason);
+    }
+
+    /** The highest {@link Manifest#uptime} that was stored. */
+    public long uptime() {
+        return all.stream().mapToLong(ArchiveFile::uptime).reduce(manifest == null ? 0 : manifest.uptime(), Math::max);
+    }
+
+    /** The largest of the errors that put a time in doubt. */
+    public Optional<ClockError> clockError(long time) {
+        return manifest().stream()
+                .flatMap(present -> present.clockErrors().stream())
+                .filter(error -> error.covers(time))
+                .max(Comparator.comparingLong(error -> Math.abs(error.offset())));
+    }
+
+    /** Throws unless the manifest knows the timeline, or there is no archive yet. */
+    public void requireContinuable() throws RefusedException {
+        if (!all.isEmpty() && recorded().isEmpty()) {
+            throw new RefusedException("the archive has lost its " + (manifest == null ? "" : "newest ") + Manifest.NAME
+                    + "; it can be restored, but not continued: use a new directory");
+        }
     }
 
     public Optional<Manifest> manifest() {
@@ -81,12 +157,23 @@ public final class Catalog {
         return foreign;
     }
 
-    /** In the order of the log. */
+    public Optional<String> foreignWarning() {
+        return foreign.stream()
+                .findFirst()
+                .map(file -> "ignoring " + foreign.size() + " files of another archive, such as " + file.name());
+    }
+
+    /** Those of all timelines, in the order of their positions. */
+    public List<ArchiveFile> all(Kind kind) {
+        return all.stream().filter(file -> file.kind() == kind).toList();
+    }
+
+    /** Those of the timeline, in the order of the log. */
     public List<ArchiveFile> files(Kind kind) {
         return files.stream().filter(file -> file.kind() == kind).toList();
     }
 
-    /** The furthest that any file reaches; all 0 if there is none. */
+    /** The furthest that any file of the timeline reaches; all 0 if there is none. */
     public Point end() {
         return files.stream().map(ArchiveFile::end).reduce(new Point(0, 0, 0), Point::max);
     }
@@ -99,6 +186,7 @@ public final class Catalog {
 
     /** Oldest first. */
     public List<Span> spans() {
+        Timeline recorded = recorded().orElse(null);
         List<Span> spans = new ArrayList<>();
         Deque<ArchiveFile> left = new ArrayDeque<>(files(Kind.BASE));
         while (!left.isEmpty()) {
@@ -111,8 +199,8 @@ public final class Catalog {
                 end = end.max(left.getFirst().end());
                 bases.add(left.removeFirst());
             }
-            if (manifest != null && manifest.index() <= end.index()) {
-                end = end.max(new Point(0, 0, manifest.completeUntil()));
+            if (recorded != null && recorded.index() <= end.index()) {
+                end = end.max(new Point(0, 0, recorded.completeUntil()));
             }
             spans.add(span(bases, end));
         }
@@ -131,7 +219,7 @@ public final class Catalog {
                 .filter(file -> file.first() >= next)
                 .mapToLong(file -> file.kind() == Kind.BASE ? file.last() : file.first() - 1)
                 .min()
-                .orElse(manifest == null ? 0 : manifest.index());
+                .orElse(recorded().map(Timeline::index).orElse(0L));
         return last < next
                 ? new Span(bases, end, "", false)
                 : new Span(

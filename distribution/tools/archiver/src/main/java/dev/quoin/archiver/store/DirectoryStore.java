@@ -85,6 +85,8 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
     public List<String> list() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).toList();
+        } catch (NoSuchFileException e) {
+            throw new RefusedException(directory + " does not exist");
         } catch (java.nio.file.NotDirectoryException e) {
             throw new IOException(directory + " is not a directory", e);
         }

@@ -5,65 +5,55 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Strings;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
-import dev.quoin.rpc.archive.LogPoint;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The one file of an archive that changes: whose it is, and how far it is known to reach.
  *
- * @param archive the ID in the names of its files; empty in format 1
- * @param index with {@code term} and {@code requestId}, the last entry that was stored when this was written
- * @param completeUntil no entry after that one was committed before this time
- * @param keptFrom the oldest base is of this time or before it; 0 before there is one
+ * @param archive the ID in the names of its files; empty if it was begun in format 1
+ * @param timelines oldest first; the archiver writes the last
+ * @param oldest the oldest base is at this position or before it; null before there is one
+ * @param keptFrom stands in for {@code oldest} until an archive of format 1 or 2 is first pruned: the oldest base is of this
+ *     time or before it
+ * @param retention in milliseconds; 0 in formats 1 and 2
+ * @param uptime the milliseconds that archivers have run on this archive, by their monotonic clocks
  */
 public record Manifest(
         int format,
         String archive,
-        String clusterId,
-        long index,
-        long term,
-        long requestId,
-        long completeUntil,
-        long keptFrom,
-        @Nullable Hash hash) {
+        List<Timeline> timelines,
+        @Nullable Position oldest,
+        @Nullable Long keptFrom,
+        long retention,
+        long uptime,
+        List<ClockError> clockErrors) {
 
-    private static final int FORMAT = 2;
+    private static final int FORMAT = 3;
     public static final String NAME = "archive.json";
-    private static final int BYTES_MAX = 1 << 16;
+    private static final int BYTES_MAX = 1 << 24;
     private static final Gson GSON = new Gson();
-
-    /**
-     * What a member answered to {@code HashKV}.
-     *
-     * @param base the index of a base snapshot that was taken before
-     */
-    public record Hash(long base, long revision, long compactRevision, long value) {}
 
     public Manifest {
         // Gson passes null for a field that is missing.
         archive = Strings.nullToEmpty(archive);
+        timelines = List.copyOf(Objects.requireNonNullElse(timelines, List.of()));
+        clockErrors = List.copyOf(Objects.requireNonNullElse(clockErrors, List.of()));
+        keptFrom = keptFrom == null || keptFrom == 0 ? null : keptFrom;
     }
 
-    /** The manifest of an archive that ends with an entry. One that has no ID stays in format 1. */
-    public static Manifest of(
-            String archive, long clusterId, LogPoint last, long completeUntil, long keptFrom, @Nullable Hash hash) {
-        return new Manifest(
-                archive.isEmpty() ? 1 : FORMAT,
-                archive,
-                Long.toHexString(clusterId),
-                last.getIndex(),
-                last.getTerm(),
-                last.getRequestId(),
-                completeUntil,
-                keptFrom,
-                hash);
+    /** That of a new archive. */
+    public static Manifest of(String archive, Timeline first) {
+        return new Manifest(FORMAT, archive, List.of(first), null, null, 0, 0, List.of());
     }
 
     /** An ID for a new archive. */
@@ -73,25 +63,39 @@ public record Manifest(
 
     /** Empty if there is none. */
     public static Optional<Manifest> read(ArchiveStore store) throws IOException {
+        String text;
         try (InputStream in = store.get(NAME)) {
-            String text = new String(in.readNBytes(BYTES_MAX), UTF_8);
-            Manifest manifest = GSON.fromJson(text, Manifest.class);
-            if (manifest != null && manifest.format > FORMAT) {
-                throw new RefusedException(
-                        "the archive has format " + manifest.format + "; use a later release of Quoin");
-            }
-            if (manifest == null
-                    || manifest.format < 1
-                    || !manifest.archive.matches("([0-9a-f]{8})?")
-                    || !String.valueOf(manifest.clusterId).matches("[0-9a-f]{1,16}")) {
-                throw new JsonParseException("it has no format or cluster ID");
-            }
-            return Optional.of(manifest);
+            text = new String(in.readNBytes(BYTES_MAX), UTF_8);
         } catch (FileNotFoundException e) {
             return Optional.empty();
-        } catch (JsonParseException e) {
+        }
+        try {
+            return Optional.of(parse(text));
+        } catch (RuntimeException e) {
+            // Gson wraps what a record's constructor throws in a plain RuntimeException.
             throw new RefusedException(NAME + " is damaged; delete it, and the other files can still be restored");
         }
+    }
+
+    private static Manifest parse(String text) throws RefusedException {
+        Manifest manifest = GSON.fromJson(text, Manifest.class);
+        if (manifest == null || manifest.format < 1) {
+            throw new JsonParseException("it has no format");
+        }
+        if (manifest.format > FORMAT) {
+            throw new RefusedException("the archive has format " + manifest.format + "; use a later release of Quoin");
+        }
+        if (manifest.format < FORMAT) {
+            // The fields of its only timeline are at the top level.
+            manifest = manifest.with(GSON.fromJson(text, Timeline.class));
+        }
+        if (!manifest.archive.matches("([0-9a-f]{8})?")
+                || manifest.timelines.isEmpty()
+                || !manifest.timelines.stream()
+                        .allMatch(each -> String.valueOf(each.clusterId()).matches("[0-9a-f]{1,16}"))) {
+            throw new JsonParseException("it has no archive ID or cluster ID");
+        }
+        return manifest;
     }
 
     public void write(ArchiveStore store) throws IOException {
@@ -99,11 +103,50 @@ public record Manifest(
         store.put(NAME, new ByteArrayInputStream(bytes), bytes.length);
     }
 
-    public LogPoint last() {
-        return LogPoint.newBuilder()
-                .setIndex(index)
-                .setTerm(term)
-                .setRequestId(requestId)
-                .build();
+    public Timeline current() {
+        return timelines.get(timelines.size() - 1);
+    }
+
+    public Optional<Timeline> timeline(int number) {
+        return timelines.stream().filter(each -> each.number() == number).findAny();
+    }
+
+    /** Whether the archive has ever had a base. */
+    public boolean hadBase() {
+        return oldest != null || keptFrom != null;
+    }
+
+    /** Whether a base before this one should exist. */
+    public boolean expectsBaseBefore(ArchiveFile base) {
+        return oldest != null ? base.position().compareTo(oldest) > 0 : keptFrom != null && base.time() > keptFrom;
+    }
+
+    /** Replaces the current timeline, or adds the next. */
+    public Manifest with(Timeline current) {
+        List<Timeline> all = Stream.concat(
+                        timelines.stream().filter(each -> each.number() < current.number()), Stream.of(current))
+                .toList();
+        return new Manifest(FORMAT, archive, all, oldest, keptFrom, retention, uptime, clockErrors);
+    }
+
+    /** Forgets the timelines before the position. */
+    public Manifest withOldest(Position base) {
+        List<Timeline> kept = timelines.stream()
+                .filter(each ->
+                        each.number() >= Math.min(base.timeline(), current().number()))
+                .toList();
+        return new Manifest(FORMAT, archive, kept, base, null, retention, uptime, clockErrors);
+    }
+
+    public Manifest withRetention(long millis) {
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, millis, uptime, clockErrors);
+    }
+
+    public Manifest withUptime(long millis) {
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, millis, clockErrors);
+    }
+
+    public Manifest withClockErrors(List<ClockError> errors) {
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, uptime, errors);
     }
 }

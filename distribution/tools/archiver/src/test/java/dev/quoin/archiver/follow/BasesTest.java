@@ -6,16 +6,19 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.client.Client;
+import dev.quoin.env.SystemClock;
 import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BasesTest {
-    private static final Owner OWNER = new Owner("", 7);
+    private static final Owner OWNER = new Owner("", 1, 7);
+    private static final MemberTerm MEMBER = new MemberTerm(1, 2);
 
     @Test
     void aDownloadFromASilentMemberEndsWithTheFailover(@TempDir Path directory) throws Exception {
@@ -25,12 +28,16 @@ class BasesTest {
                         .build();
                 Client second = first.forEndpoint(first.endpoints().get(0));
                 Bases bases = new Bases(
-                        new Directory(new DirectoryStore(directory)), Archiver.Settings.DEFAULTS, line -> {})) {
+                        new Directory(new DirectoryStore(directory)),
+                        Archiver.Settings.DEFAULTS,
+                        Executors.newSingleThreadExecutor(),
+                        new SystemClock(),
+                        line -> {})) {
             Point stored = new Point(1, 1, 1);
-            bases.advance(first, OWNER, 1, stored);
+            bases.advance(first, MEMBER, OWNER, 1, stored, 0);
 
             Await.until("the download ends", () -> {
-                bases.advance(second, OWNER, 1, stored);
+                bases.advance(second, MEMBER, OWNER, 1, stored, 0);
                 return !bases.problem().isEmpty();
             });
 

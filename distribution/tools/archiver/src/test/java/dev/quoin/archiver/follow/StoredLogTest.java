@@ -19,6 +19,7 @@ import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Segments;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogEntry;
 import dev.quoin.rpc.archive.LogPoint;
@@ -30,7 +31,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,8 +97,7 @@ class StoredLogTest {
     @Test
     void lostLastSegmentIsKnownFromTheManifest() throws IOException {
         create(Kind.BASE, 10, 10);
-        Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(12).build(), 99, 0, null)
-                .write(store());
+        writeManifest(12, 99, null);
         Catalog.Span span = Catalog.read(store()).spans().get(0);
         assertThat(span.hole()).endsWith("is missing, with entries 11 to 12");
         assertThat(span.end().time()).isEqualTo(10);
@@ -108,8 +110,8 @@ class StoredLogTest {
             create(Kind.LOG, base - 4, base + 5);
         }
         Files.createFile(directory.resolve("notes.txt"));
-        assertThat(Retention.prune(store(), 9, Assertions::fail)).isZero();
-        assertThat(Retention.prune(store(), 29, Assertions::fail)).isEqualTo(2);
+        assertThat(prune(9, Assertions::fail)).isZero();
+        assertThat(prune(29, Assertions::fail)).isEqualTo(2);
         assertThat(Catalog.read(store()).spans()).singleElement().satisfies(span -> {
             assertThat(span.start().index()).isEqualTo(20);
             assertThat(span.end().index()).isEqualTo(35);
@@ -124,7 +126,7 @@ class StoredLogTest {
         Files.write(base(30), new byte[] {1}, StandardOpenOption.WRITE);
         List<String> log = new ArrayList<>();
 
-        assertThat(Retention.prune(store(), 99, log::add)).isEqualTo(1);
+        assertThat(prune(99, log::add)).isEqualTo(1);
 
         assertThat(Catalog.read(store()).files(Kind.BASE))
                 .extracting(ArchiveFile::last)
@@ -140,9 +142,8 @@ class StoredLogTest {
         Files.createFile(directory.resolve(other.name()));
         assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("several archives");
 
-        Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(20).build(), 20, 10, null)
-                .write(store());
-        assertThat(Retention.prune(store(), 99, Assertions::fail)).isEqualTo(1);
+        writeManifest(20, 20, null);
+        assertThat(prune(99, Assertions::fail)).isEqualTo(1);
         Catalog catalog = Catalog.read(store());
         assertThat(catalog.files(Kind.BASE)).extracting(ArchiveFile::last).containsExactly(20L);
         assertThat(catalog.foreign()).containsExactly(other);
@@ -153,9 +154,8 @@ class StoredLogTest {
         for (long index : List.of(10L, 20L, 30L)) {
             base(index);
         }
-        Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(30).build(), 30, 10, new Manifest.Hash(20, 25, -1, 1))
-                .write(store());
-        Retention.prune(store(), 99, Assertions::fail);
+        writeManifest(30, 30, new Timeline.Hash(20, 25, -1, 1));
+        prune(99, Assertions::fail);
         assertThat(Catalog.read(store()).files(Kind.BASE))
                 .extracting(ArchiveFile::last)
                 .containsExactly(20L, 30L);
@@ -168,13 +168,26 @@ class StoredLogTest {
         create(Kind.LOG, 11, 20);
         try (Scratch scratch = new Scratch(work)) {
             Restorer restorer = new Restorer(store(), scratch, (name, total) -> done -> {});
-            Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(20).build(), 20, 25, null)
-                    .write(store());
-            Retention.prune(store(), 25, Assertions::fail);
+            prune(25, Assertions::fail);
             assertThatThrownBy(() -> restorer.restore(new Target(Target.Kind.REVISION, 15)))
                     .isInstanceOf(ExpiredException.class)
                     .hasMessageContaining("begins with revision 20");
         }
+    }
+
+    @Test
+    void keepingTheNewestBasesCountsNoDamagedOneAsTheOldest() throws IOException {
+        base(10);
+        base(20);
+        Files.write(base(30), new byte[] {1}, StandardOpenOption.WRITE);
+        base(40);
+        Catalog catalog = Catalog.read(store());
+        assertThat(Retention.newest(store(), catalog, 5, Assertions::fail)).isEmpty();
+        assertThat(Retention.newest(store(), catalog, 2, line -> {})
+                        .orElseThrow()
+                        .expired())
+                .extracting(ArchiveFile::last)
+                .containsExactly(10L);
     }
 
     @Test
@@ -185,12 +198,29 @@ class StoredLogTest {
 
     @Test
     void laterFormatIsRefused() throws IOException {
-        Files.writeString(directory.resolve(Manifest.NAME), "{\"format\":3}");
-        assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("format 3");
+        Files.writeString(directory.resolve(Manifest.NAME), "{\"format\":4}");
+        assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("format 4");
+    }
+
+    private void writeManifest(long index, long until, Timeline.@Nullable Hash hash) throws IOException {
+        LogPoint last = LogPoint.newBuilder().setIndex(index).build();
+        Manifest.of(ARCHIVE, Timeline.of(1, "", 7).reaching(last, null, until, hash))
+                .write(store());
+    }
+
+    /** Returns the number of files that were deleted. */
+    private int prune(long uptime, Consumer<String> log) throws IOException {
+        Catalog catalog = Catalog.read(store());
+        Retention retention = Retention.since(store(), catalog, uptime, log).orElse(null);
+        if (retention == null) {
+            return 0;
+        }
+        retention.prune(store(), catalog.manifest().orElse(Manifest.of(ARCHIVE, Timeline.of(1, "", 7))));
+        return retention.expired().size();
     }
 
     private void write(long after, int segments) throws IOException {
-        SegmentWriter writer = new SegmentWriter(store(), new Owner(ARCHIVE, 7), new Point(after, after, after));
+        SegmentWriter writer = new SegmentWriter(store(), new Owner(ARCHIVE, 1, 7), new Point(after, after, after));
         for (int i = 1; i <= segments; i++) {
             writer.add(batch(after + i));
             writer.flush();
@@ -209,10 +239,11 @@ class StoredLogTest {
         Files.createFile(directory.resolve(new ArchiveFile(kind, first, last, last, last, ARCHIVE).name()));
     }
 
+    /** An intact base, whose revision, time and uptime are its index. */
     private Path base(long index) throws IOException {
         byte[] content = new byte[100_000];
         return Files.write(
-                directory.resolve(new ArchiveFile(Kind.BASE, index, index, index, index, ARCHIVE).name()),
+                directory.resolve(new ArchiveFile(Kind.BASE, index, index, index, index, index, 1, ARCHIVE).name()),
                 Bytes.concat(content, Hashing.sha256().hashBytes(content).asBytes()));
     }
 }

@@ -133,7 +133,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             next = continuous.status(backup, spec, shown);
         } catch (IOException e) {
             next = shown.archiving(
-                    new Archiver.State(null, 0, 0, 0, Transfer.describe(e)),
+                    new Archiver.State(null, 0, 0, 0, 0, Transfer.describe(e)),
                     spec.location().path(spec.location().key()),
                     backup.getMetadata().getGeneration());
         }

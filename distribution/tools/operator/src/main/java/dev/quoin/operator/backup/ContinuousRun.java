@@ -60,7 +60,8 @@ final class ContinuousRun implements AutoCloseable {
         Archiver.State state = archiver.state();
         return failure.isEmpty()
                 ? state
-                : new Archiver.State(state.newest(), state.baseTime(), state.gaps(), state.failures(), failure);
+                : new Archiver.State(
+                        state.newest(), state.baseTime(), state.timeline(), state.gaps(), state.failures(), failure);
     }
 
     /** The time since a call of this method last found no problem. */

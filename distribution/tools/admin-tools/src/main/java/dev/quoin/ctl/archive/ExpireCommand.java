@@ -1,0 +1,91 @@
+package dev.quoin.ctl.archive;
+
+import dev.quoin.archiver.follow.Retention;
+import dev.quoin.archiver.replay.Restorer;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.DirectoryStore;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.ctl.CommandException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+@Command(
+        name = "expire",
+        description = {
+            "Deletes the oldest files, also on a full disk, but never the last intact base.",
+            "Stop the archiver first, unless this is a dry run."
+        },
+        mixinStandardHelpOptions = true)
+final class ExpireCommand extends ReadingCommand {
+
+    @Option(
+            names = "--retention",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description = "Keep this much of the time that the archiver ran (default: as stored in the archive).")
+    private @Nullable Duration retention;
+
+    @Option(names = "--keep-bases", paramLabel = "N", description = "Instead, keep the newest N bases and their log.")
+    private @Nullable Integer keepBases;
+
+    @Option(names = "--dry-run", description = "Name the files, and delete nothing.")
+    private boolean dryRun;
+
+    @Override
+    @SuppressWarnings("try") // the lock is only held
+    int run(ArchiveStore store) throws IOException, CommandException {
+        if (keepBases != null && (keepBases < 1 || retention != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--keep-bases must be at least 1, and excludes --retention");
+        }
+        // Before the lock, which would create the directory.
+        Restorer.catalog(store, this).requireContinuable();
+        try (Closeable lock = dryRun ? () -> {} : new DirectoryStore(from).lock()) {
+            Catalog catalog = Catalog.read(store);
+            Manifest manifest = catalog.manifest().orElseThrow();
+            Optional<Retention> plan = plan(store, catalog, manifest);
+            if (plan.isPresent() && !dryRun) {
+                plan.get().prune(store, manifest);
+            }
+            report(
+                    plan.map(Retention::expired).orElse(List.of()),
+                    plan.map(Retention::kept)
+                            .orElse(catalog.all(ArchiveFile.Kind.BASE).get(0))
+                            .end());
+        }
+        return 0;
+    }
+
+    private Optional<Retention> plan(ArchiveStore store, Catalog catalog, Manifest manifest)
+            throws IOException, CommandException {
+        if (keepBases != null) {
+            return Retention.newest(store, catalog, keepBases, this::warn);
+        }
+        long millis = retention == null ? manifest.retention() : retention.toMillis();
+        if (millis == 0) {
+            throw new CommandException("the archive has no retention stored; give --keep-bases");
+        }
+        return Retention.since(store, catalog, catalog.uptime() - millis, this::warn);
+    }
+
+    private void report(List<ArchiveFile> expired, Point begin) {
+        List<String> names = expired.stream().map(ArchiveFile::name).toList();
+        String text = dryRun
+                ? String.join("\n", names) + "\nWould delete " + names.size() + " files; the archive would begin with "
+                : "Deleted " + names.size() + " files; the archive begins with ";
+        print(
+                (names.isEmpty() ? "Nothing has expired; the archive begins with " : text) + begin,
+                Map.of("files", names, "dryRun", dryRun, "from", fields(begin)));
+    }
+}

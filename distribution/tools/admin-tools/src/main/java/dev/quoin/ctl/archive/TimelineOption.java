@@ -1,0 +1,11 @@
+package dev.quoin.ctl.archive;
+
+import picocli.CommandLine.Option;
+
+/** The option that chooses one of an archive's timelines. */
+final class TimelineOption {
+
+    /** 0 if it is not given. */
+    @Option(names = "--timeline", paramLabel = "N", description = "The history to read, where 'list' shows several.")
+    int number;
+}

@@ -1,0 +1,165 @@
+package dev.quoin.archiver.follow;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Segments;
+import dev.quoin.archiver.store.Timeline;
+import dev.quoin.archiver.store.Timeline.Request;
+import dev.quoin.rpc.archive.LogBatch;
+import dev.quoin.rpc.archive.LogPoint;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.RequestHeader;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proves that a member's log continues an archive's.
+ *
+ * <p>An index and a term do not: {@code --force-new-cluster} writes other entries under the same ones, and a restore counts anew.
+ * But a request has a unique ID, and is appended to one log. So two logs with the same request at an index are equal up to it,
+ * and if neither has an entry with data after it, they lead to the same state. The proof reads those entries from the member
+ * again, and so needs nothing but {@code ReadLog}.
+ */
+final class Continuity {
+
+    /** How many entries without data {@link #find} passes. */
+    private static final int SEARCH_ENTRIES_MAX = 4_096;
+
+    private static final int REQUEST_ID_FIELD = 1;
+
+    enum Verdict {
+        CONTINUES,
+        DIFFERS,
+        /** The archive's last request is not known, or no member still has that entry. */
+        UNKNOWN
+    }
+
+    /** @param member the one that the verdict is about; null if it is {@code UNKNOWN} */
+    record Proof(Verdict verdict, @Nullable MemberTerm member) {}
+
+    /** @param state {@code CONTINUES} if the member has all the entries, and {@code DIVERGED} if its log ends before the last */
+    private record Scan(
+            ReadLogResponse.State state,
+            MemberTerm member,
+            @Nullable Request last) {}
+
+    @FunctionalInterface
+    private interface Log {
+        ReadLogResponse read(ReadLogRequest request) throws IOException;
+    }
+
+    private Continuity() {}
+
+    /** @param last the archive's last request up to the entry {@code end} */
+    static Proof prove(LogSource source, @Nullable Request last, long end) throws IOException {
+        if (last == null || last.id() == 0) {
+            return new Proof(Verdict.UNKNOWN, null);
+        }
+        Scan scan = scan(source::read, last.index() - 1, end);
+        if (scan.state() == ReadLogResponse.State.COMPACTED) {
+            return new Proof(Verdict.UNKNOWN, null);
+        }
+        return new Proof(last.equals(scan.last()) ? Verdict.CONTINUES : Verdict.DIFFERS, scan.member());
+    }
+
+    /** The last request up to the entry that the current member has just named; null if the member no longer has it. */
+    static @Nullable Request find(LogSource source, ReadLogResponse position) throws IOException {
+        long end = position.getBatch().getLast().getIndex();
+        for (long back = 1; back <= SEARCH_ENTRIES_MAX && back < end; back += 1 + back / 4) {
+            Scan scan = scan(source::readCurrent, end - back, end);
+            if (!scan.member().equals(MemberTerm.of(position))) {
+                throw new IOException("the member has changed");
+            }
+            if (scan.last() != null || scan.state() != ReadLogResponse.State.CONTINUES) {
+                return scan.last();
+            }
+        }
+        return null;
+    }
+
+    /** The last request of a timeline whose segments end with an entry, which may be later than the manifest's. */
+    static @Nullable Request stored(ArchiveStore store, Catalog catalog, Timeline recorded, long end)
+            throws IOException {
+        long known = recorded.lastRequest() == null ? 0 : recorded.index();
+        long index = end;
+        while (index > known) {
+            Optional<ArchiveFile> segment = catalog.segmentWith(index);
+            if (segment.isEmpty()) {
+                // A manifest of format 2 names the request only if it is in the last entry.
+                return index <= recorded.index() && recorded.requestId() != 0
+                        ? new Request(recorded.index(), recorded.requestId())
+                        : null;
+            }
+            Request last = null;
+            for (LogBatch batch : Segments.read(store, segment.get()).getBatchesList()) {
+                last = last(batch, end, last);
+            }
+            if (last != null) {
+                return last;
+            }
+            index = segment.get().first() - 1;
+        }
+        return recorded.lastRequest();
+    }
+
+    private static Scan scan(Log log, long after, long end) throws IOException {
+        MemberTerm first = null;
+        Request last = null;
+        for (long index = after; ; ) {
+            ReadLogResponse response = log.read(ReadLogRequest.newBuilder()
+                    .setAfter(LogPoint.newBuilder().setIndex(index))
+                    .build());
+            MemberTerm member = MemberTerm.of(response);
+            if (first != null && !first.equals(member)) {
+                throw new IOException("the member has changed");
+            }
+            first = member;
+            if (response.getState() != ReadLogResponse.State.CONTINUES) {
+                return new Scan(response.getState(), member, null);
+            }
+            if (response.getBatch().getEntriesCount() == 0) {
+                return new Scan(ReadLogResponse.State.DIVERGED, member, null);
+            }
+            last = last(response.getBatch(), end, last);
+            index = response.getBatch().getLast().getIndex();
+            if (index >= end) {
+                return new Scan(ReadLogResponse.State.CONTINUES, member, last);
+            }
+        }
+    }
+
+    /** The last entry with data in a batch, up to an index; else {@code before}. */
+    static @Nullable Request last(LogBatch batch, long end, @Nullable Request before) throws IOException {
+        long first = batch.getLast().getIndex() - batch.getEntriesCount() + 1;
+        for (long index = Math.min(end, batch.getLast().getIndex()); index >= first; index--) {
+            ByteString data = batch.getEntries((int) (index - first)).getData();
+            if (!data.isEmpty()) {
+                return new Request(index, requestId(data));
+            }
+        }
+        return before;
+    }
+
+    /** A v2 request has its ID in the first field, and a v3 request in its header. */
+    private static long requestId(ByteString data) throws IOException {
+        CodedInputStream in = data.newCodedInput();
+        long id = 0;
+        while (id == 0 && !in.isAtEnd()) {
+            int tag = in.readTag();
+            switch (WireFormat.getTagFieldNumber(tag)) {
+                case REQUEST_ID_FIELD -> id = in.readUInt64();
+                case InternalRaftRequest.HEADER_FIELD_NUMBER ->
+                    id = RequestHeader.parseFrom(in.readBytes()).getID();
+                default -> in.skipField(tag);
+            }
+        }
+        return id;
+    }
+}

@@ -1,0 +1,121 @@
+package dev.quoin.archiver.replay;
+
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Catalog.Span;
+import dev.quoin.archiver.store.ClockError;
+import dev.quoin.archiver.store.RefusedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The timeline and span that have a target. */
+record PointSearch(Target target, Catalog timeline, Span span) {
+
+    /** Throws if no timeline has the target, or if several do and it names none. */
+    static PointSearch of(Catalog catalog, Target target) throws RefusedException {
+        List<Catalog> timelines = catalog.timelines();
+        if (target.timeline() != 0) {
+            timelines = List.of(timeline(catalog, target.timeline()));
+        } else if (target.kind() == Target.Kind.LATEST || timelines.isEmpty()) {
+            timelines = List.of(timeline(catalog, catalog.newest()));
+        }
+        List<PointSearch> found = timelines.stream()
+                .flatMap(timeline -> in(timeline, target).stream())
+                .toList();
+        if (found.size() > 1) {
+            throw new RefusedException(target + " is in the timelines "
+                    + numbers(found.stream().map(PointSearch::timeline).toList())
+                    + "; choose one with --timeline ('quoin archive list' shows them)");
+        }
+        if (found.isEmpty()) {
+            boolean several = catalog.newest() > 1;
+            throw new RefusedException("cannot restore " + target + ": "
+                    + timelines.stream()
+                            .map(timeline -> (several ? "in timeline " + timeline.number() + " " : "")
+                                    + whyNot(timeline, target))
+                            .collect(Collectors.joining("; ")));
+        }
+        return found.get(0);
+    }
+
+    /** Throws unless the timeline has a base. */
+    static Catalog timeline(Catalog catalog, int number) throws RefusedException {
+        Catalog timeline = catalog.timeline(number);
+        if (timeline.files(ArchiveFile.Kind.BASE).isEmpty()) {
+            throw new RefusedException(
+                    "timeline " + number + " has no base snapshot; --timeline can be " + numbers(catalog.timelines()));
+        }
+        return timeline;
+    }
+
+    private static String numbers(List<Catalog> timelines) {
+        return timelines.stream().map(each -> Integer.toString(each.number())).collect(Collectors.joining(", "));
+    }
+
+    private static Optional<PointSearch> in(Catalog timeline, Target target) {
+        return timeline.spans().stream()
+                .filter(span -> target.kind() == Target.Kind.LATEST
+                        ? span.hole().isEmpty()
+                        : begun(span, target) && target.compare(span.end()) >= 0)
+                .reduce((earlier, later) -> later)
+                .map(span -> new PointSearch(target, timeline, span));
+    }
+
+    /** Any base counts, since the first may have the time of a clock that was ahead. */
+    private static boolean begun(Span span, Target target) {
+        return span.bases().stream().anyMatch(base -> target.compare(base.end()) <= 0);
+    }
+
+    private static String whyNot(Catalog timeline, Target target) {
+        List<Span> spans = timeline.spans();
+        for (int i = spans.size() - 1; i >= 0; i--) {
+            Span span = spans.get(i);
+            if (begun(span, target)) {
+                boolean mayBeIdle = target.kind() == Target.Kind.TIME
+                        && span.hole().isEmpty()
+                        && timeline.number() == timeline.newest();
+                return (span.hole().isEmpty() ? "the archive ends before it" : span.hole())
+                        + "; the last point that can be restored before it is " + span.end()
+                        + (i + 1 < spans.size()
+                                ? ", and the next is " + spans.get(i + 1).start()
+                                : "")
+                        + (mayBeIdle ? ". If the cluster has been idle since, restore the latest point" : "");
+            }
+        }
+        return "the archive begins with " + spans.get(0).start();
+    }
+
+    /** The bases from which a replay reaches the target, the best last. */
+    List<ArchiveFile> bases() {
+        // A base of the target's own revision may already have later leases and users.
+        int bound = target.kind() == Target.Kind.REVISION ? 0 : 1;
+        List<ArchiveFile> bases = new ArrayList<>();
+        long time = Long.MIN_VALUE;
+        for (ArchiveFile base : span.bases()) {
+            // A base from a clock that was behind is later than its time says.
+            if (target.compare(base.end()) < bound && (target.kind() != Target.Kind.TIME || base.time() >= time)) {
+                bases.add(base);
+                time = base.time();
+            }
+        }
+        return bases;
+    }
+
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (target.timeline() == 0 && timeline.number() != timeline.newest()) {
+            warnings.add(target + " is in timeline " + timeline.number() + ", which has ended"
+                    + timeline.ending().map(reason -> ": " + reason).orElse(""));
+        }
+        if (target.kind() == Target.Kind.TIME) {
+            timeline.clockError(target.value())
+                    .ifPresent(
+                            error -> warnings.add("a clock was wrong around " + target + ", so the state may be up to "
+                                    + ClockError.describe(error.offset())
+                                    + " earlier or later; a restore by revision is exact"));
+        }
+        return warnings;
+    }
+}

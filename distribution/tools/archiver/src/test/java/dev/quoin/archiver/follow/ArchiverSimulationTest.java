@@ -1,0 +1,117 @@
+package dev.quoin.archiver.follow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.archiver.replay.Target;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Position;
+import dev.quoin.itests.support.Seeded;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Through forced clusters, restores, gaps, kills, wrong clocks and a full disk, every restore equals what its timeline held, and
+ * nothing within the retention is deleted.
+ */
+class ArchiverSimulationTest {
+
+    private static final Duration RETENTION = Duration.ofDays(7);
+    private static final Duration BASE_INTERVAL = Duration.ofDays(1);
+    private static final int ROUNDS = 16;
+
+    /** @param time when it was last seen to be the newest point */
+    private record Held(Map<String, String> keys, long time) {}
+
+    @Seeded(count = 4)
+    void everyPointWithinTheRetentionIsWhatItsTimelineHeld(long seed, @TempDir Path directory) throws Exception {
+        Random random = new Random(seed);
+        Map<Position, Held> points = new TreeMap<>();
+        try (Simulation simulation = new Simulation(directory)) {
+            simulation.start(new Archiver.Settings(BASE_INTERVAL, RETENTION));
+            simulation.settle();
+            for (int round = 0; round < ROUNDS; round++) {
+                int before = simulation.state().timeline();
+                boolean rewritten = false;
+                for (int events = 1 + random.nextInt(4); events > 0; events--) {
+                    rewritten |= event(simulation, random);
+                    simulation.steps(random.nextInt(3) * random.nextInt(5));
+                }
+                simulation.full = false;
+                simulation.settle();
+                int timeline = simulation.state().timeline();
+                assertThat(rewritten || timeline == before)
+                        .as("a timeline needs a cause: %s", simulation.messages)
+                        .isTrue();
+                points.put(
+                        new Position(timeline, simulation.cluster.index()),
+                        new Held(simulation.cluster.keys(), simulation.trueTime()));
+                assertThat(simulation.restore(Target.LATEST)).isEqualTo(simulation.cluster.keys());
+                assertRetained(simulation, points);
+            }
+            simulation.assertVerifies();
+            for (Map.Entry<Position, Held> point : points.entrySet()) {
+                Position at = point.getKey();
+                if (has(simulation.catalog(), at)) {
+                    assertThat(simulation.restore(new Target(Target.Kind.INDEX, at.index(), at.timeline())))
+                            .as("%s", at)
+                            .isEqualTo(point.getValue().keys());
+                }
+            }
+            simulation.pass(RETENTION.multipliedBy(2));
+            simulation.settle();
+            assertThat(simulation.catalog().timelines()).hasSize(1);
+            assertThat(simulation.catalog().all(ArchiveFile.Kind.BASE)).hasSizeLessThanOrEqualTo(2);
+        }
+    }
+
+    /** Returns whether the cluster's history was rewritten. */
+    private static boolean event(Simulation simulation, Random random) throws Exception {
+        SimulatedCluster cluster = simulation.cluster;
+        long offset = Duration.ofDays(random.nextInt(3) - 1).toMillis() * random.nextInt(400);
+        int event = random.nextInt(14);
+        switch (event) {
+            case 0, 1 -> cluster.force(random.nextInt(4));
+            case 2 -> cluster.restore(random.nextInt(6), 7);
+            case 3 -> cluster.elect();
+            case 4 -> cluster.login();
+            case 5 -> cluster.clockOffset(offset);
+            case 6 -> simulation.clockOffset = offset;
+            case 7 -> simulation.full = true;
+            case 8 -> simulation.start(new Archiver.Settings(BASE_INTERVAL, null));
+            case 9 -> {
+                cluster.put("dropped");
+                cluster.put("kept");
+                cluster.compact();
+            }
+            case 10, 11 -> simulation.pass(Duration.ofHours(random.nextInt(96)));
+            default -> cluster.put("k" + random.nextInt(5));
+        }
+        if (event <= 2) {
+            // No member is replaced between two polls.
+            simulation.pass(Duration.ofSeconds(1));
+            for (int i = random.nextInt(8); i > 0; i--) {
+                cluster.put("k" + random.nextInt(5));
+            }
+        }
+        return event <= 2;
+    }
+
+    private static void assertRetained(Simulation simulation, Map<Position, Held> points) throws Exception {
+        Catalog catalog = simulation.catalog();
+        long since = simulation.trueTime() - RETENTION.toMillis();
+        points.forEach((position, held) -> assertThat(held.time() < since || has(catalog, position))
+                .as("%s is within the retention: %s", position, simulation.messages)
+                .isTrue());
+    }
+
+    private static boolean has(Catalog catalog, Position point) {
+        return catalog.timeline(point.timeline()).spans().stream()
+                .anyMatch(span -> span.start().index() <= point.index()
+                        && point.index() <= span.end().index());
+    }
+}
