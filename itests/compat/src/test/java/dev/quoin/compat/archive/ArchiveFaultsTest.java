@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,7 +87,7 @@ class ArchiveFaultsTest {
     @Test
     void timeIncludesWhatWasAcknowledgedByThen() throws IOException {
         assertThat(archive.print("export", "--time=" + between, directory + "/time.db"))
-                .startsWith("Exported revision 2 ");
+                .contains("Taking --time as ", "Exported revision 2 ");
     }
 
     @Test
@@ -222,6 +223,53 @@ class ArchiveFaultsTest {
     }
 
     @Test
+    void getPrintsAnOldValue() throws IOException {
+        assertThat(archive.print("get", "/a", "--time=" + between)).endsWith("\n" + "1".repeat(200));
+        Output missing = archive.run("get", "/b", "--revision=2");
+        assertThat(missing.text()).contains("/b did not exist in revision 2");
+        assertThat(missing.status()).isEqualTo(1);
+    }
+
+    @Test
+    void restorePrefixShowsWhatItWouldPutUnderAnotherPrefix() throws IOException {
+        try (Server etcd = Server.start(Server.Kind.ETCD, directory.resolve("preview"))) {
+            etcd.print("put", "/old/a", "newer");
+            String[] options = {
+                "--revision=3", "--prefix=/", "--to-prefix=/old/", "--endpoints=" + etcd.endpoint(), "--dry-run"
+            };
+
+            assertThat(archive.print("restore-prefix", options))
+                    .contains("skip     /old/a (has another value)\n", "create   /old/b\n", "Would restore 1 keys");
+            assertThat(etcd.print("get", "--prefix", "/")).isEqualTo("/old/a\nnewer\n");
+            archive.print("restore-prefix", Arrays.copyOf(options, options.length - 1));
+            assertThat(etcd.print("get", "--prefix", "/")).isEqualTo("/old/a\nnewer\n/old/b\n2\n");
+        }
+    }
+
+    @Test
+    void logShowsChangesOfUsersAndRolesButNoRefusedOne() throws IOException {
+        Archive own = new Archive(directory.resolve("users"));
+        try (Program archiver = own.start(member.endpoint());
+                Client client = new Client(member)) {
+            archiver.awaitLine("stored a base snapshot");
+            member.print("role", "add", "ops");
+            member.print("role", "grant-permission", "ops", "read", "/a");
+            member.print("user", "add", "ann:secret");
+            assertThat(member.etcdctl("user", "delete", "absent").status()).isNotZero();
+            member.print("user", "delete", "ann");
+            client.put("/f", "");
+            own.awaitHash(archiver, client.revision());
+        }
+        assertThat(own.print("log"))
+                .contains(
+                        "role    add ops\n",
+                        "role    grant-permission ops read /a\n",
+                        "user    add ann\n",
+                        "user    delete ann\n")
+                .doesNotContain("absent", "secret");
+    }
+
+    @Test
     void logSaysWhatItCannotShow() throws IOException {
         assertThat(archive.print("log", "--since=2001-01-01 00:00"))
                 .contains("the archive begins with revision 1", "gap: ");
@@ -249,7 +297,8 @@ class ArchiveFaultsTest {
         assertThat(archive.print("export", "--latest", "--timeline=1", directory + "/old.db"))
                 .startsWith("Exported revision 204 ");
         assertThat(archive.print("log")).contains("timeline 1 ends here");
-        assertThat(archive.run("verify", "--timeline=1", "--max-age=1h", "--endpoints=" + member.endpoint()).text())
+        assertThat(archive.run("verify", "--timeline=1", "--max-age=1h", "--endpoints=" + member.endpoint())
+                        .text())
                 .contains("revision 204 matches")
                 .doesNotContain("Error");
     }

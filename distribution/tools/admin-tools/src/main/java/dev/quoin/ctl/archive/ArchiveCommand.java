@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
             ListCommand.class,
             LogCommand.class,
             VerifyCommand.class,
+            GetCommand.class,
             ExportCommand.class,
             RestorePrefixCommand.class,
             ExpireCommand.class

@@ -47,7 +47,7 @@ final class ExportCommand extends ReadingCommand {
                     "cannot export to '" + name + "'; give the name of a new file, such as snapshot.db");
         }
         try (Scratch scratch = new Scratch(directory)) {
-            Point exported = new Restorer(store, scratch, this).export(point.target(timeline), file);
+            Point exported = new Restorer(store, scratch, this).export(target(point, timeline), file);
             print("Exported " + exported + " to " + file, fields(exported));
         }
         return 0;

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "log",
         description = {
-            "Shows when keys were put or deleted, and by whom, oldest first.",
+            "Shows when keys, users and roles were changed, and by whom, oldest first.",
             "It replays the archive, from the base before --since."
         },
         mixinStandardHelpOptions = true)
@@ -40,7 +40,7 @@ final class LogCommand extends ReadingCommand {
 
     private static final String LINE = "%-29s  %-10s  %-12s  %-6s  %s";
 
-    @Option(names = "--prefix", description = "Only the keys that begin so (default: all).")
+    @Option(names = "--prefix", description = "Only the keys that begin so, and no users or roles.")
     private String prefix = "";
 
     @Option(names = "--deletes", description = "Only deletions.")
@@ -58,17 +58,27 @@ final class LogCommand extends ReadingCommand {
     /** The timeline that is being replayed. */
     private int shown;
 
+    private ByteString authVersion = ByteString.EMPTY;
+
     @Override
     int run(ArchiveStore store) throws IOException {
         if (since > until) {
             throw new ParameterException(spec.commandLine(), "--since is after --until");
+        }
+        if (since != 0) {
+            noteTime("--since", since);
+        }
+        if (until != Long.MAX_VALUE) {
+            noteTime("--until", until);
         }
         try (Scratch scratch = scratch()) {
             Restorer restorer = new Restorer(store, scratch, this);
             if (!isJson()) {
                 print(LINE.formatted("TIME", "REVISION", "USER", "ACTION", "KEY"), Map.of());
             }
-            List<Catalog.Span> spans = timelines(restorer).stream().flatMap(each -> each.spans().stream()).toList();
+            List<Catalog.Span> spans = timelines(restorer).stream()
+                    .flatMap(each -> each.spans().stream())
+                    .toList();
             warnIfOutside(spans.get(0).start(), spans.get(spans.size() - 1).end());
             while (true) {
                 try {
@@ -97,7 +107,8 @@ final class LogCommand extends ReadingCommand {
             status |= showTimeline(restorer);
             long end = each.end().time();
             if (shown != each.newest() && since <= end && end < until) {
-                warn("timeline " + shown + " ends here" + each.ending().map(reason -> ": " + reason).orElse(""));
+                warn("timeline " + shown + " ends here"
+                        + each.ending().map(reason -> ": " + reason).orElse(""));
             }
         }
         return status;
@@ -162,6 +173,9 @@ final class LogCommand extends ReadingCommand {
     }
 
     private void applied(Replica replica, InternalRaftRequest request, boolean wrote) throws IOException {
+        if (!wrote && prefix.isEmpty()) {
+            showAuthChange(replica, request);
+        }
         if (!wrote || replica.point().time() < since) {
             return;
         }
@@ -175,6 +189,33 @@ final class LogCommand extends ReadingCommand {
         });
         deleted.end();
         put.end();
+    }
+
+    /** A request that was refused changes nothing, and is not shown. */
+    private void showAuthChange(Replica replica, InternalRaftRequest request) throws IOException {
+        ByteString before = authVersion;
+        authVersion = replica.authVersion();
+        AuthChange change = authVersion.equals(before) ? null : AuthChange.of(request);
+        if (change != null
+                && replica.point().time() >= since
+                && (!deletes || change.action().equals("delete"))) {
+            String user = request.getHeader().getUsername();
+            printChange(
+                    replica.point(),
+                    user,
+                    change.kind(),
+                    change.text(),
+                    Map.of("key", "", "lease", "", "change", change.text()));
+        }
+    }
+
+    private void printChange(Point point, String user, String action, String text, Map<String, ?> more) {
+        Map<String, Object> fields = new HashMap<>(fields(point));
+        fields.putAll(Map.of("timeline", shown, "user", user, "action", action));
+        fields.putAll(more);
+        String line =
+                LINE.formatted(Point.format(point.time()), point.revision(), user.isEmpty() ? "-" : user, action, text);
+        print(Commands.printable(line), fields);
     }
 
     /** The changes of one kind in one revision. It holds only the keys that it may list. */
@@ -219,26 +260,12 @@ final class LogCommand extends ReadingCommand {
             String ending = !mayHaveExpired
                     ? " was revoked)"
                     : user.isEmpty() ? " expired or was revoked)" : " expired, or root revoked it)";
-            user = mayHaveExpired ? "" : user;
-            Map<String, Object> fields = new HashMap<>(fields(point));
-            fields.putAll(Map.of(
-                    "timeline",
-                    shown,
-                    "user",
-                    user,
-                    "action",
+            printChange(
+                    point,
+                    mayHaveExpired ? "" : user,
                     action,
-                    "key",
-                    Base64.getEncoder().encodeToString(key.toByteArray()),
-                    "lease",
-                    lease));
-            String line = LINE.formatted(
-                    Point.format(point.time()),
-                    point.revision(),
-                    user.isEmpty() ? "-" : user,
-                    action,
-                    text + (lease.isEmpty() ? "" : " (lease " + lease + ending));
-            print(Commands.printable(line), fields);
+                    text + (lease.isEmpty() ? "" : " (lease " + lease + ending),
+                    Map.of("key", Base64.getEncoder().encodeToString(key.toByteArray()), "lease", lease));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.ctl.archive;
 
 import com.google.gson.Gson;
 import dev.quoin.archiver.replay.Scratch;
+import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Point;
@@ -54,8 +55,26 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
 
     @Override
     public final void warn(String message) {
+        note("Warning: " + message);
+    }
+
+    /** Prints a line that is not part of the result. */
+    final void note(String message) {
         progress.clear();
-        spec.commandLine().getErr().println("Warning: " + message);
+        spec.commandLine().getErr().println(message);
+    }
+
+    /** Shows how the time of an option was understood. */
+    final void noteTime(String option, long time) {
+        note("Taking " + option + " as " + Point.format(time));
+    }
+
+    final Target target(TargetOptions point, TimelineOption timeline) {
+        Target target = point.target().in(timeline.number);
+        if (target.kind() == Target.Kind.TIME) {
+            noteTime("--time", target.value());
+        }
+        return target;
     }
 
     /** Prints a result: the text, or with {@code --json} the fields on one line. */

@@ -20,10 +20,9 @@ final class TargetOptions {
     @Option(names = "--latest", description = "The newest state.")
     boolean latest;
 
-    Target target(TimelineOption timeline) {
-        Target target = revision != null
+    Target target() {
+        return revision != null
                 ? new Target(Target.Kind.REVISION, revision)
                 : time != null ? new Target(Target.Kind.TIME, time) : Target.LATEST;
-        return target.in(timeline.number);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.archiver.replay;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
@@ -24,6 +25,7 @@ import dev.quoin.server.snapshot.ImageImport;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -119,6 +121,16 @@ public final class Replica implements AutoCloseable {
             }
             each.accept(KeyValue.parseFrom(record));
         }
+    }
+
+    /** Differs after each change of users, roles or whether authentication is enabled. */
+    public ByteString authVersion() throws IOException {
+        ByteString version = ByteString.EMPTY;
+        for (String name : List.of("authEnabled", "authRevision")) {
+            byte[] value = store.get(Bucket.AUTH, name.getBytes(StandardCharsets.UTF_8));
+            version = value == null ? version : version.concat(ByteString.copyFrom(value));
+        }
+        return version;
     }
 
     /** Writes the state as a new snapshot file. */
