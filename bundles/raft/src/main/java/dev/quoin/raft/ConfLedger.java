@@ -23,6 +23,7 @@ final class ConfLedger {
     private Membership applied = Membership.EMPTY;
     private ConfState appliedState = ConfState.EMPTY; // cached, because the owner reads it often
     private int changes;
+    private long lastAnswered;
 
     /** Sets the configuration that a member starts with. */
     void startWith(Membership membership) {
@@ -42,7 +43,7 @@ final class ConfLedger {
     Membership answer(ConfChange change) {
         apply(Changer.apply(applied, change));
         if (changes > 0) {
-            handedOut.remove();
+            lastAnswered = handedOut.remove().index();
             changes--;
         }
         return applied;
@@ -78,9 +79,10 @@ final class ConfLedger {
         return last != null && last.snapshot() != null;
     }
 
-    /** The highest index such that all changes up to it are answered. */
+    /** The highest index such that all changes up to it are answered. The owner may answer a change before it advances. */
     long answeredTo(long appliedIndex) {
+        long reached = Math.max(appliedIndex, lastAnswered);
         Item oldest = handedOut.peek();
-        return oldest == null ? appliedIndex : Math.min(appliedIndex, oldest.index() - 1);
+        return oldest == null ? reached : Math.min(reached, oldest.index() - 1);
     }
 }

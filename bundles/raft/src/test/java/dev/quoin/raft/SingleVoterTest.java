@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.raft.BootstrapPeer;
+import dev.quoin.api.raft.ConfChange;
+import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.ProposalDroppedException;
@@ -131,6 +133,21 @@ class SingleVoterTest {
         assertThat(raft.termAt(4000)).isEqualTo(2);
         assertThat(raft.entries(4001, 5003)).isEqualTo(applied.subList(4000, 5002));
         assertThatThrownBy(() -> raft.entries(4000, 4002)).isInstanceOf(IndexOutOfBoundsException.class);
+    }
+
+    @Test
+    void takesTheNextChangeOnceTheOwnerHasAppliedOneEvenBeforeItAdvances() throws ProposalDroppedException {
+        lead();
+        ConfChange change = ConfChange.single(1, ConfChangeType.UPDATE_NODE, 1, new byte[0]);
+        raft.proposeConfChange(change);
+        raft.ready();
+        raft.advance();
+        assertThat(raft.ready().committedEntries()).hasSize(1);
+        raft.applyConfChange(change);
+        raft.proposeConfChange(change);
+        raft.advance();
+
+        assertThat(raft.ready().entries()).extracting(Entry::type).containsExactly(EntryType.CONF_CHANGE);
     }
 
     private void lead() {

@@ -16,6 +16,8 @@ import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
+import dev.quoin.rpc.etcdserverpb.MemberUpdateRequest;
+import dev.quoin.rpc.etcdserverpb.MemberUpdateResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -175,6 +177,25 @@ class WithoutTimersTest {
         long revision = member(leader()).revision();
         assertAppliedEverywhere(revision);
         assertThat(get(former, false)).isEqualTo(revision);
+    }
+
+    @Test
+    void aLeaderTakesAChangeOfMembershipBeforeItHasAppliedTheOneThatAFollowerAnswered() {
+        Machine leader = leader();
+        Machine follower = voters.get((voters.indexOf(leader) + 1) % voters.size());
+        MemberUpdateRequest update = MemberUpdateRequest.newBuilder()
+                .setID(member(learner).id())
+                .addPeerURLs(learner.peerUrl())
+                .build();
+        BiConsumer<OpenedMember, Reply<MemberUpdateResponse>> change =
+                (member, reply) -> member.cluster().update(Caller.LOCAL, update, reply);
+        // Each thread starts after a random time, so in some rounds the follower answers before the leader applies.
+        for (int round = 0; round < 200; round++) {
+            Answer<MemberUpdateResponse> first = send(follower, change);
+            world.runUntil(first::isDone, START_MILLIS, Violation.NOT_WHOLE_IN_TIME, "the follower answers");
+
+            assertThat(call(leader, change).getMembersCount()).isEqualTo(4);
+        }
     }
 
     private void assertAppliedEverywhere(long revision) {

@@ -135,8 +135,16 @@ final class ProposalScheduler {
         loop.propose(data, e -> hold(id, () -> propose(id, data)));
     }
 
+    /**
+     * Proposes a configuration change once the committed entries are applied. Raft ignores a change while an earlier one is not
+     * applied here, and a client may already have had that one's answer from another member.
+     */
     void propose(long id, ConfChange change) {
-        loop.propose(change, e -> hold(id, () -> propose(id, change)));
+        loop.inspect(raft -> applied.whenReached(raft.committed(), () -> {
+            if (pending.get(id) != null) {
+                loop.propose(change, e -> hold(id, () -> propose(id, change)));
+            }
+        }));
     }
 
     private void hold(long id, Runnable again) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class ProposalGateTest {
     private static final String LOOP = "dev.quoin.server.loop.RaftLoop";
     private static final String GATE = "dev.quoin.server.request.Proposals";
+    private static final String SCHEDULER = "dev.quoin.server.request.ProposalScheduler";
     private static final String FORWARDED = "dev.quoin.server.loop.ForwardedProposals";
 
     private static JavaClasses server = new ClassFileImporter().importClasses();
@@ -31,8 +32,12 @@ final class ProposalGateTest {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName(GATE)
+                .and()
+                .doNotHaveFullyQualifiedName(SCHEDULER)
                 .should()
                 .callCodeUnitWhere(target(calls(LOOP, List.of("propose", "proposeAsLeader"))))
+                .orShould()
+                .callCodeUnitWhere(target(calls(SCHEDULER, List.of("propose", "submit"))))
                 .check(server);
         // Those that another member handed over passed its list.
         noClasses()
