@@ -48,6 +48,8 @@ class ManualTest {
     void clustering() throws Exception {
         Page page = new Page("clustering.md");
         String output = run(
+                // With the check, "member add" is refused for five seconds, and each retry is another process.
+                "export ETCD_STRICT_RECONFIG_CHECK=false",
                 page.take("for n in"),
                 "until " + page.take("etcdctl member add") + " >added; do sleep 1; done",
                 "id=$(awk '$1 == \"Member\" {print $2}' added); eval \"$(grep ^ETCD_INITIAL_CLUSTER= added)\"",
