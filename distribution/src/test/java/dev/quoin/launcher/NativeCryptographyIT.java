@@ -103,6 +103,18 @@ class NativeCryptographyIT {
         }
     }
 
+    @Test
+    void acceptsChaCha20AsEtcdDoes() throws IOException {
+        serveWith("RSA");
+        Await.until("the member to present RSA", () -> get("RSA", "RSA", "1.3").status() == 0);
+        assertThat(get("RSA", "RSA", "1.3", "--tls13-ciphers", "TLS_CHACHA20_POLY1305_SHA256")
+                        .text())
+                .contains("health");
+        assertThat(get("RSA", "RSA", "1.2", "--ciphers", "ECDHE-RSA-CHACHA20-POLY1305")
+                        .text())
+                .contains("health");
+    }
+
     private static void serveWith(String type) throws IOException {
         for (String suffix : List.of(".key", ".crt")) {
             Files.copy(file(type + suffix), file("next"));
@@ -110,7 +122,7 @@ class NativeCryptographyIT {
         }
     }
 
-    private static Output get(String authority, String client, String version) throws IOException {
+    private static Output get(String authority, String client, String version, String... options) throws IOException {
         ProcessBuilder curl = new ProcessBuilder(
                 "curl",
                 "-sS",
@@ -126,6 +138,7 @@ class NativeCryptographyIT {
                 "--key",
                 client + ".key",
                 member.endpoint() + "/health");
+        curl.command().addAll(List.of(options));
         return Program.run(curl.directory(directory.toFile()), "");
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,12 @@ public final class CipherSuites {
             }
         }
         return suites;
+    }
+
+    /** Netty's default suites, followed by those with ChaCha20, which Go enables too. */
+    static String[] withChaCha20(List<String> defaults, Set<String> supported) {
+        Stream<String> chaCha20 = supported.stream().filter(suite -> suite.matches("TLS_(ECDHE_.*)?CHACHA20.*"));
+        return Stream.concat(defaults.stream(), chaCha20.sorted()).distinct().toArray(String[]::new);
     }
 
     private static Set<String> supported() throws TlsFilesException {

@@ -76,7 +76,9 @@ final class TlsContexts {
             SslContextBuilder builder = side.apply(own, new CertificateTrust(trusted, files))
                     .sslProvider(SslProvider.JDK)
                     .protocols(files.versions());
-            if (!files.cipherSuites().isEmpty()) {
+            if (files.cipherSuites().isEmpty()) {
+                builder.ciphers(null, (none, defaults, supported) -> CipherSuites.withChaCha20(defaults, supported));
+            } else {
                 builder.ciphers(CipherSuites.allowed(files.cipherSuites()), SupportedCipherSuiteFilter.INSTANCE);
             }
             return new Built(own, trusted, builder.build());

@@ -14,7 +14,7 @@ import java.util.List;
  * @param allowedCommonNames common names one of which a client's certificate must have; empty for any
  * @param allowedHostNames host names one of which a client's certificate must be valid for; empty for any
  * @param anyOrigin whether to skip comparing a client's address with the hosts in its certificate
- * @param cipherSuites IANA names for TLS 1.2; empty for the JVM's choice
+ * @param cipherSuites IANA names for TLS 1.2; empty for Netty's default suites and those with ChaCha20
  * @param oldest {@code TLS1.2}, {@code TLS1.3} or empty
  * @param newest {@code TLS1.2}, {@code TLS1.3} or empty
  */
