@@ -3,10 +3,12 @@ package dev.quoin.launcher.process;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.lib.log.LogLevel;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
@@ -30,6 +32,12 @@ final class NativeCryptography {
 
     private static final String PACKAGE = "com.amazon.corretto.crypto.provider.";
     private static final String MESSAGE = "chose the provider of TLS cryptography";
+
+    // The header of a 64-bit ELF file, and the offsets of three of its fields.
+    private static final int ELF_HEADER_BYTES = 64;
+    private static final int E_SHOFF = 40;
+    private static final int E_SHENTSIZE = 58;
+    private static final int E_SHNUM = 60;
 
     private NativeCryptography() {}
 
@@ -85,9 +93,7 @@ final class NativeCryptography {
     private static Provider load(Path directory) throws IOException, ReflectiveOperationException {
         String platform = System.getProperty("os.name") + "-" + System.getProperty("os.arch");
         Path library = directory.resolve(platform).resolve(System.mapLibraryName("amazonCorrettoCryptoProvider"));
-        if (!Files.exists(library)) {
-            throw new NoSuchFileException(library.toString());
-        }
+        requireWhole(library);
         System.setProperty(PACKAGE + "useExternalLib", "true");
         System.setProperty(PACKAGE + "registerSecureRandom", "false");
         URL jar = directory.resolve("AmazonCorrettoCryptoProvider.jar").toUri().toURL();
@@ -100,11 +106,22 @@ final class NativeCryptography {
         Class<?> type = loader.loadClass(PACKAGE + "AmazonCorrettoCryptoProvider");
         Provider provider = (Provider) type.getField("INSTANCE").get(null);
         if (type.getMethod("getLoadingError").invoke(provider) instanceof Throwable failure) {
-            Throwable[] causes = failure.getCause() == null
-                    ? new Throwable[0]
-                    : failure.getCause().getSuppressed();
+            // The provider first reports that it skipped the library in its jar, and adds the real cause to that.
+            Throwable[] causes = failure.getSuppressed();
             throw new IOException("cannot load " + library + ": " + (causes.length > 0 ? causes[0] : failure), failure);
         }
         return provider;
+    }
+
+    /** The dynamic linker ends the process with SIGBUS on a truncated library. An ELF file ends with its section headers. */
+    private static void requireWhole(Path library) throws IOException {
+        try (InputStream in = Files.newInputStream(library)) {
+            ByteBuffer header = ByteBuffer.wrap(in.readNBytes(ELF_HEADER_BYTES)).order(ByteOrder.LITTLE_ENDIAN);
+            if (header.limit() < ELF_HEADER_BYTES
+                    || header.getLong(E_SHOFF) + (long) header.getChar(E_SHENTSIZE) * header.getChar(E_SHNUM)
+                            > Files.size(library)) {
+                throw new IOException(library + " is truncated; install the distribution again");
+            }
+        }
     }
 }

@@ -8,6 +8,8 @@ import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,15 +29,30 @@ class NativeCryptographyTest {
 
     @Test
     void theJdkServesWhereThereIsNoLibraryAndOneLineSaysSo() throws IOException {
+        assertThat(lineAfterInstalling()).contains("\"provider\":\"SunJCE\"", "native-provider-error", "lib/native");
+    }
+
+    @Test
+    void aTruncatedLibraryIsNotLoaded() throws IOException {
+        Path platform =
+                home.resolve("lib/native/" + System.getProperty("os.name") + "-" + System.getProperty("os.arch"));
+        byte[] head = ByteBuffer.allocate(4_096)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(40, 9_000_000)
+                .array();
+        Files.write(
+                Files.createDirectories(platform).resolve(System.mapLibraryName("amazonCorrettoCryptoProvider")), head);
+        assertThat(lineAfterInstalling()).contains("\"provider\":\"SunJCE\"", "is truncated");
+    }
+
+    private String lineAfterInstalling() throws IOException {
         Path file = home.resolve("log");
         LaunchLog log =
                 LaunchLog.of(EtcdLog::open, new LogSettings(LogLevel.INFO, LineForm.JSON, List.of(file.toString())));
         NativeCryptography.install(home, log);
         NativeCryptography.install(home, log);
-        assertThat(Files.readAllLines(file))
-                .singleElement()
-                .asString()
-                .contains("\"provider\":\"SunJCE\"", "native-provider-error", "lib/native");
+        assertThat(Files.readAllLines(file)).hasSize(1);
+        return Files.readString(file);
     }
 
     @Test
