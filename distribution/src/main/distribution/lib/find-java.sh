@@ -25,4 +25,10 @@ if [ -r "$jvm/release" ]; then
       JAVA_RUNTIME_VERSION) build=$value ;;
     esac
   done <"$jvm/release"
+else
+  # A wrapper script, or a version manager's shim. The launcher answers this without starting the JVM.
+  build=$("$java" -fullversion 2>&1 </dev/null)
+  value=${build##* version \"}
+  value=${value%%[!0-9]*}
+  version=${value:-0}
 fi

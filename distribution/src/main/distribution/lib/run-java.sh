@@ -9,8 +9,11 @@ java='' version=''
 . "$home/lib/size-memory.sh"
 
 # Arguments and file names are UTF-8 in any locale; the JVM takes their encoding from the locale alone.
+use_utf8() {
+  [ ! -d /proc/self ] || export LC_ALL=C.UTF-8
+}
 export QUOIN_LC_ALL="${LC_ALL:-}"
-[ ! -d /proc/self ] || export LC_ALL=C.UTF-8
+use_utf8
 
 # words OPTIONS: sets $words to the options, and those of the files that they name, each unquoted and followed by a space.
 words() {
@@ -49,19 +52,22 @@ user_sets() {
   return 1
 }
 
-user_names_collector() {
+# find_collector: sets $collector to the one that the user names, or to nothing.
+find_collector() {
   for collector in Serial Parallel G1 Z Shenandoah Epsilon; do
     ! user_sets "-XX:+Use${collector}GC " || return 0
   done
-  return 1
+  collector=
+  ! user_sets "-XX:+AggressiveHeap " || collector=Parallel
 }
 
 # default OPTION...: adds each to $options, unless the user sets it, or another that decides the same.
 default() {
   for option; do
     case $option in
-      -Xms*) user_sets -Xms -XX:InitialHeapSize= -XX:MinHeapSize= -XX:InitialRAMPercentage= ;;
-      -Xmn* | -XX:NewSize=* | -XX:MaxNewSize=*) user_sets -Xmn -XX:NewSize= -XX:MaxNewSize= -XX:NewRatio= ;;
+      -Xms* | -Xmn*)
+        user_sets -Xms -XX:InitialHeapSize= -XX:MinHeapSize= -XX:InitialRAMPercentage= -Xmn -XX:NewSize= -XX:MaxNewSize= -XX:NewRatio=
+        ;;
       -XX:M??HeapFreeRatio=*) user_sets -XX:MinHeapFreeRatio= -XX:MaxHeapFreeRatio= -Xminf -Xmaxf ;;
       -Xshare:*) user_sets -Xshare: ;;
       -Xlog:disable) user_sets -Xlog -verbose ;;
@@ -88,13 +94,14 @@ choose_compiler() {
 
 # tool_options: for programs other than the server. Most end before the optimising compiler or a concurrent collector helps.
 tool_options() {
-  user_names_collector || default -XX:+UseSerialGC
+  find_collector
+  [ -n "$collector" ] || default -XX:+UseSerialGC
   choose_compiler quick
 }
 
 # server_options: for a member or a proxy. Sets $memory.
 server_options() {
-  memory='' heap='' direct=''
+  memory='' heap='' initial_heap='' direct=''
   size_memory "" "$user_first" "$user_last"
   # These sizes are the user's, if there are any. The options that unlock others must come before ours.
   options="-Xmx${heap}m -XX:MaxDirectMemorySize=${direct}m -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions"
@@ -111,14 +118,20 @@ server_options() {
 }
 
 collector_options() {
-  if user_names_collector; then
-    default "-Xms$((heap < 64 ? heap : 64))m"
-  elif [ "$memory" -le 768 ] || [ "$heap" -le 384 ] || [ "$(nproc 2>/dev/null)" = 1 ]; then
-    default -XX:+UseSerialGC "-Xmn$((heap < 240 ? heap / 5 : 48))m" "-Xms$((heap < 128 ? heap : 128))m"
-  else
-    default -XX:+UseG1GC -Xmn48m -Xms128m -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=24 \
-      -XX:GCTimeRatio=1 -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 \
-      -XX:G1PeriodicGCInterval=30000 -XX:+ExplicitGCInvokesConcurrent
+  find_collector
+  if [ -z "$collector" ]; then
+    collector=G1
+    if [ "$memory" -le 768 ] || [ "$heap" -le 384 ] || [ "$(nproc 2>/dev/null)" = 1 ]; then collector=Serial; fi
+    default "-XX:+Use${collector}GC"
+  fi
+  default "-Xms$((heap < 128 ? heap : 128))m"
+  # QUOIN_HEAP wins over an initial size in JAVA_TOOL_OPTIONS too.
+  [ "$initial_heap" -le "$heap" ] || options="$options -Xms${heap}m"
+  case $collector in Serial | G1) default "-Xmn$((heap < 240 ? heap / 5 : 48))m" ;; esac
+  if [ "$collector" = G1 ]; then
+    default -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=24 -XX:GCTimeRatio=1 \
+      -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000 \
+      -XX:+ExplicitGCInvokesConcurrent
     user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true
   fi
 }
@@ -139,6 +152,7 @@ compiler_options() {
 }
 
 # start_java CLASS_PATH CLASS [ARGUMENT...]: in place of this process, with the name by which this script was started.
+# If $quoin_environment holds the output of "export -p", those variables get their values back.
 start_java() {
   default -XX:-UsePerfData -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false -Dio.netty.machineId=00:00:00:00:00:01 \
     -Dio.netty.leakDetection.level=disabled
@@ -160,6 +174,8 @@ start_java() {
     *=*) ;;
     *) ! env --default-signal=INT true 2>/dev/null || set -- env --default-signal=INT "$@" ;;
   esac
+  eval "${quoin_environment:-}"
+  use_utf8
   exec "$@"
 }
 

@@ -49,7 +49,7 @@ find_memory() {
 to_mebibytes() {
   size=${1%[kKmMgGtT]}
   case $size in
-    '' | *[!0-9]* | 0*) size=0 ;;
+    '' | *[!0-9]* | 0* | ??????????????????*) size=0 ;;
   esac
   case $1 in
     *[kK]) size=$((size / 1024)) ;;
@@ -68,19 +68,22 @@ parse_size() {
   exit 2
 }
 
-# take_sizes OPTIONS: sets $heap, $initial_heap and $direct from the JVM's options for them.
+# take_sizes OPTIONS: sets $heap, $initial_heap, $direct, $memory and $percent from the JVM's options for them. A size on which no
+# member could run is passed over: a container image may set one for another program.
 take_sizes() {
   set -f
   for option in $1; do
     case $option in
-      -Xmx*) parse_size -Xmx "${option#-Xmx}" && heap=$size ;;
-      -XX:MaxHeapSize=*) parse_size "${option%%=*}" "${option#*=}" && heap=$size ;;
-      -XX:MaxRAMPercentage=*) percent=${option#*=} ;;
-      -Xms*) to_mebibytes "${option#-Xms}" && initial_heap=$size ;;
-      -XX:InitialHeapSize=* | -XX:MinHeapSize=*) to_mebibytes "${option#*=}" && initial_heap=$size ;;
-      -XX:MaxDirectMemorySize=0) direct='' ;;
-      -XX:MaxDirectMemorySize=*) parse_size "${option%%=*}" "${option#*=}" && direct=$size ;;
-      -XX:MaxRAM=*) parse_size "${option%%=*}" "${option#*=}" && memory=$size ;;
+      -Xm[sx]*) to_mebibytes "${option#-Xm?}" ;;
+      *) to_mebibytes "${option#*=}" ;;
+    esac
+    case $option in -XX:MaxRAMPercentage=*) percent=${option#*=} ;; esac
+    [ "$size" -ge 16 ] || continue
+    case $option in
+      -Xmx* | -XX:MaxHeapSize=*) heap=$size ;;
+      -Xms* | -XX:InitialHeapSize=* | -XX:MinHeapSize=*) initial_heap=$size ;;
+      -XX:MaxDirectMemorySize=*) direct=$size ;;
+      -XX:MaxRAM=*) memory=$size ;;
     esac
   done
   set +f
@@ -102,6 +105,7 @@ size_memory() {
   [ -z "$heap" ] || return 0
   case ${percent%%.*} in
     [1-9] | [1-9][0-9] | 100) heap=$((memory * ${percent%%.*} / 100)) ;;
+    0) heap=$((memory / 100 < 64 ? 64 : memory / 100)) ;;
     *)
       # The JVM itself takes about 140 MiB, and its collector up to a tenth of the heap. Of larger machines the page cache gets a
       # third.

@@ -48,11 +48,15 @@ class JvmOptionsIT {
             }
         }
         for (String version : List.of("17", "24", "25")) {
-            Path java = Files.createDirectories(home.resolve(version + "/bin")).resolve("java");
-            Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
-            Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+            mockJava(version, "");
             Files.writeString(home.resolve(version + "/release"), "JAVA_VERSION=\"" + version + ".0.2\"\n");
         }
+    }
+
+    private static void mockJava(String name, String firstLine) throws IOException {
+        Path java = Files.createDirectories(home.resolve(name + "/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\n" + firstLine + "\nprintf '%s\\n' \"$@\"\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     @ParameterizedTest
@@ -88,6 +92,35 @@ class JvmOptionsIT {
         assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "-Xms20g")))
                 .contains("-Xmx20480m")
                 .noneMatch(option -> option.startsWith("-Xms"));
+    }
+
+    @Test
+    void sizesThatWereMeantForAnotherProgramDoNotStopAStart() throws IOException {
+        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=6g -XX:MaxDirectMemorySize=10M")))
+                .contains("-XX:MaxDirectMemorySize=1024m");
+        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-Xms1g", "QUOIN_HEAP", "512m")))
+                .contains("-Xms512m", "-Xmx512m");
+    }
+
+    @Test
+    void g1KeepsItsOptionsWhenTheUserNamesIt() throws IOException {
+        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "300m", "QUOIN_JAVA_OPTS", "-XX:+UseG1GC")))
+                .contains("-XX:G1ExpandByPercentOfAvailable=0", "-Dquoin.trim-heap=true")
+                .doesNotContain("-XX:+UseSerialGC");
+    }
+
+    @Test
+    void asksAJvmWithoutAReleaseFileForItsVersion() throws IOException {
+        mockJava("shim", "[ \"$1\" != -fullversion ] || { echo 'openjdk full version \"25.0.1+8\"' >&2; exit; }");
+        assertThat(options("etcd", "shim", Map.of())).contains("-XX:+UseCompactObjectHeaders");
+    }
+
+    @Test
+    void etcdctlLeavesTheEnvironmentAsItWasForTheCommandsThatItRuns() throws IOException {
+        mockJava("environment", "exec env");
+        Map<String, String> given = Map.of("key", "it's", "prefix", "/a b", "home", "$h", "user", "u", "version", "3");
+        assertThat(options("etcdctl", "environment", given))
+                .containsAll(given.entrySet().stream().map(Object::toString).toList());
     }
 
     @Test
