@@ -54,26 +54,27 @@ final class Chart {
         line("<text x='%.0f' y='337' text-anchor='middle'>puts served</text>", (LEFT + RIGHT) / 2);
         curves.forEach((subject, curve) -> {
             boolean etcd = subject == Server.Kind.ETCD;
-            draw(curve, etcd ? "etcd " + etcdVersion : "Quoin", etcd ? "#b35806" : "#2166ac");
+            draw(
+                    curve,
+                    etcd ? "etcd " + etcdVersion : "Quoin",
+                    etcd ? RIGHT : RIGHT - 100,
+                    etcd ? "#b35806" : "#2166ac");
         });
         line("</svg>");
         return svg.toString();
     }
 
-    private void draw(NavigableMap<Long, List<Double>> curve, String label, String colour) {
+    private void draw(NavigableMap<Long, List<Double>> curve, String label, double labelX, String colour) {
         StringBuilder path = new StringBuilder();
-        double y = BOTTOM;
         for (Map.Entry<Long, List<Double>> interval : curve.entrySet()) {
-            y = y(Comparison.median(interval.getValue().stream()
+            double y = y(Comparison.median(interval.getValue().stream()
                     .mapToDouble(Double::doubleValue)
                     .toArray()));
             path.append(path.isEmpty() ? "M" + LEFT + " " : "V");
             path.append(String.format(Locale.ROOT, "%.1fH%.1f", y, x(interval.getKey())));
         }
         line("<path d='%s' fill='none' stroke='%s' stroke-width='2.5'/>", path, colour);
-        line(
-                "<text x='%.0f' y='%.1f' text-anchor='end' font-weight='bold' fill='%s'>%s</text>",
-                RIGHT, y + 32, colour, label);
+        line("<text x='%.0f' y='22' text-anchor='end' font-weight='bold' fill='%s'>%s</text>", labelX, colour, label);
     }
 
     private double x(long served) {
