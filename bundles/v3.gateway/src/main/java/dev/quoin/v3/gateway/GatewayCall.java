@@ -220,13 +220,23 @@ final class GatewayCall extends ClientCall.Listener<Message> implements HttpUplo
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        // grpc-java's own words for a channel that its bundle has closed.
-        boolean channelClosed = status.getCode() == Status.Code.UNAVAILABLE
-                && String.valueOf(status.getDescription()).contains("shutdown");
-        closedWith = channelClosed ? status.withDescription(EtcdError.STOPPED.text()) : status;
+        closedWith = forClient(status);
         if (!responses.busy()) {
             finish(closedWith);
         }
+    }
+
+    /** Replaces the statuses that grpc-java makes up when the channel's bundle stops, so that the client tries again. */
+    static Status forClient(Status status) {
+        if (status.getCode() == Status.Code.UNAVAILABLE
+                && String.valueOf(status.getDescription()).contains("shutdown")) {
+            return status.withDescription(EtcdError.STOPPED.text());
+        }
+        // A status of the server has no cause. This one means that taking a response from the channel threw.
+        if (status.getCode() == Status.Code.CANCELLED && status.getCause() != null) {
+            return Status.UNAVAILABLE.withDescription("failed to read the response: " + status.getCause());
+        }
+        return status;
     }
 
     private void finish(Status status) {
