@@ -9,4 +9,10 @@ class XodusDiskUsageTest extends DiskUsageContract {
     protected BackendFactory factory() {
         return new XodusFactory();
     }
+
+    /** As in sizing-and-tuning.md: writers are not slowed down for the cleaner. */
+    @Override
+    protected double factorWithLargeValues() {
+        return 2.3;
+    }
 }

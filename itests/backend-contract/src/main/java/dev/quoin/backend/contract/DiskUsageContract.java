@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class DiskUsageContract {
 
     private static final long MIB = 1 << 20;
+    private static final double FACTOR = 2;
     private static final long FIXED_BYTES = 64 * MIB;
 
     /** As etcd's {@code --compaction-batch-limit}. */
@@ -46,31 +47,36 @@ public abstract class DiskUsageContract {
 
     protected abstract BackendFactory factory();
 
+    /** The multiple of the size in use that the engine documents for values of 1.5 MB that are rewritten at full speed. */
+    protected double factorWithLargeValues() {
+        return FACTOR;
+    }
+
     @Test
     void staysWithinTheBound() throws BackendException {
-        rewrite(48 * MIB, 4_000, 15);
+        rewrite(48 * MIB, 4_000, 15, FACTOR);
     }
 
     @Test
     @Tag("long")
     void staysWithinTheBoundWithMuchData() throws BackendException {
-        rewrite(320 * MIB, 2_000, 10);
+        rewrite(320 * MIB, 2_000, 10, FACTOR);
     }
 
     @Test
     @Tag("long")
     void staysWithinTheBoundWithSmallValues() throws BackendException {
-        rewrite(64 * MIB, 200, 10);
+        rewrite(64 * MIB, 200, 10, FACTOR);
     }
 
     @Test
     @Tag("long")
     void staysWithinTheBoundWithLargeValues() throws BackendException {
-        rewrite(200 * MIB, 1_500_000, 10);
+        rewrite(200 * MIB, 1_500_000, 10, factorWithLargeValues());
     }
 
     /** Writes three times the live data to keys at random, and compacts whenever the history is so many per cent of it. */
-    private void rewrite(long liveBytes, int bytes, int historyPercent) throws BackendException {
+    private void rewrite(long liveBytes, int bytes, int historyPercent, double factor) throws BackendException {
         try (StateStore store = open(liveBytes, bytes)) {
             long inUse = store.sizeInUse();
             int writes = newest.length * historyPercent / 100;
@@ -84,7 +90,7 @@ public abstract class DiskUsageContract {
                 assertThat(store.totalSize()).isEqualTo(inUse / newest.length * (newest.length + writes));
                 worst = Math.max(worst, bytesOnDisk(root.toFile()));
             }
-            assertThat(worst).isLessThan(2 * inUse + FIXED_BYTES);
+            assertThat(worst).isLessThan((long) (factor * inUse) + FIXED_BYTES);
         }
     }
 
