@@ -29,7 +29,7 @@ final class ClusterRows {
                 ClusterProcesses b = ClusterProcesses.start(pair.quoin(), options.serverCpus, false)) {
             // First, with little data, so that a member that was killed is soon back.
             pair.inTurn(options.leaderKills, List.of(LEADER_LOSS), subject ->
-                    new double[] {new LeaderLoss(pair.choose(subject, a, b)).millisWithoutWrites()});
+                    new double[] {killLeader(pair.choose(subject, a, b))});
             if (!chosen.isEmpty()) {
                 warmUp(a, options.unscaled(WARM_UP / 20, 40));
                 warmUp(b, options.unscaled(WARM_UP, 40));
@@ -38,6 +38,18 @@ final class ClusterRows {
                 compare(row, a, b);
             }
         }
+    }
+
+    /** Returns the milliseconds without a write, once the killed member is back. */
+    private static double killLeader(ClusterProcesses cluster) throws IOException {
+        ServerProcess leader = cluster.leader();
+        double millis;
+        try (WritePause pause = new WritePause(cluster)) {
+            millis = pause.millisDuring(leader::kill);
+        }
+        leader.launch();
+        leader.awaitReady();
+        return millis;
     }
 
     private List<Row> all() {

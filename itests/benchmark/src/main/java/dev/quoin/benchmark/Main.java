@@ -29,6 +29,7 @@ public final class Main {
                 case "--member" -> new MemberRows(pair).run();
                 case "--large" -> new LargeRows(pair).largeValues();
                 case "--million" -> new LargeRows(pair).manyKeys();
+                case "--swaps" -> new SwapRows(pair).run();
                 case "--limits" -> new LimitRows(pair).run();
                 case "--starts" -> new StartRows(pair).run();
                 case "--cluster" -> new ClusterRows(pair).run();

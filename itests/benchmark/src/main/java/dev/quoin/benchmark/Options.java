@@ -43,6 +43,7 @@ final class Options {
                         "--starts",
                         "--large",
                         "--limits",
+                        "--swaps",
                         "--million" -> options.groups.add(arg);
                 case "--load-tool" -> {
                     options.groups.add("--load-tool");
@@ -108,6 +109,8 @@ final class Options {
               --cluster         three members of each
               --archive         three members with and without a continuous backup, and its export
               --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
+              --swaps           updates of the leader's bundles beside restarts of etcd's leader, and switches of its storage engine
+                                beside defragmentations
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
               --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
 

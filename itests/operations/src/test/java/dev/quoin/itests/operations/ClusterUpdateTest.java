@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ClusterUpdateTest {
     private static final String VERSION = "9.0.0";
+
+    /** The artifacts of third parties' bundles, by symbolic name. */
+    private static final Map<String, String> LIBRARIES = new TreeMap<>(Map.of(
+            "io.netty.common", "netty-common",
+            "com.google.guava", "guava",
+            "com.google.guava.failureaccess", "failureaccess",
+            "com.google.gson", "gson",
+            "com.google.protobuf", "protobuf-java",
+            "com.h2database.mvstore", "h2-mvstore"));
 
     @TempDir
     Path directory;
@@ -56,16 +66,23 @@ final class ClusterUpdateTest {
         return Extent.of(kinds, installed).stream().distinct().toList();
     }
 
+    private static void update(List<Server> members, Load load, String name, Path jar) throws IOException {
+        for (Server member : members) {
+            member.quoin("bundle", "update", name, jar.toString());
+            member.awaitReady();
+            load.awaitMore(20);
+        }
+    }
+
     private void update(List<Server> members) throws IOException {
         try (Load load = new Load(members.toArray(Server[]::new))) {
             load.awaitMore(50);
             for (String name : bundles(members.get(0))) {
-                String jar = Repacked.version(name, VERSION, directory).toString();
-                for (Server member : members) {
-                    member.quoin("bundle", "update", name, jar);
-                    member.awaitReady();
-                    load.awaitMore(20);
-                }
+                update(members, load, name, Repacked.version(name, VERSION, directory));
+            }
+            for (Map.Entry<String, String> library : LIBRARIES.entrySet()) {
+                Path jar = Repacked.version(library.getValue(), VERSION, directory);
+                update(members.subList(0, 1), load, library.getKey(), jar);
             }
             Map<String, String> acknowledged = load.finish();
             assertThat(load.errors()).isEmpty();

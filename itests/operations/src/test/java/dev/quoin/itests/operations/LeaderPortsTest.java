@@ -40,8 +40,6 @@ final class LeaderPortsTest {
     void aLeaderTransfersLeadershipBeforeItsPortsCloseAndNoClientWaitsForWhatWasLost() throws IOException {
         try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.awaitMore(500);
-            // The first ones wait for classes to be loaded.
-            load.longestAnswerMillis();
             IntPredicate due = Seeds.rounds(1);
             for (int round = 0; due.test(round); round++) {
                 updateLeader(load, "endpoint", "9.0." + round);
@@ -51,7 +49,6 @@ final class LeaderPortsTest {
             for (Server member : cluster.members()) {
                 assertThat(member.log()).doesNotContain("the leader's peer URLs refuse connections");
             }
-            System.out.println("longest wait for an answer: " + load.longestAnswerMillis() + " ms");
         }
     }
 

@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -48,9 +47,6 @@ final class Load implements AutoCloseable {
     private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
     private final Set<String> errors = ConcurrentHashMap.newKeySet();
     private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
-    private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
-    private final AtomicLong longestNanos = new AtomicLong();
-    private final AtomicLong longestAnswerNanos = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closed;
 
@@ -73,16 +69,14 @@ final class Load implements AutoCloseable {
         while (!closed) {
             String value = "v" + next.incrementAndGet();
             String key = PREFIX + value;
-            Status status = putTimed(member, key, value);
+            Status status = putAt(member, key, value);
             while (!closed && status.getCode() == Status.Code.UNAVAILABLE) {
                 unavailable.add(String.valueOf(status.getDescription()));
                 LockSupport.parkNanos(PAUSE_NANOS);
-                status = putTimed(++member, key, value);
+                status = putAt(++member, key, value);
             }
             if (status.isOk()) {
                 acknowledged.put(key, value);
-                long now = System.nanoTime();
-                longestNanos.accumulateAndGet(now - lastNanos.getAndSet(now), Math::max);
             } else if (!closed) {
                 errors.add(status.toString());
             }
@@ -90,11 +84,8 @@ final class Load implements AutoCloseable {
         }
     }
 
-    private Status putTimed(int member, String key, String value) {
-        long begun = System.nanoTime();
-        Status status = put(channels.get(member % channels.size()), key, value);
-        longestAnswerNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
-        return status;
+    private Status putAt(int member, String key, String value) {
+        return put(channels.get(member % channels.size()), key, value);
     }
 
     static Status put(ManagedChannel channel, String key, String value) {
@@ -154,16 +145,6 @@ final class Load implements AutoCloseable {
                 .untilAsserted(() -> assertThat(acknowledged.size())
                         .as("errors: %s, unavailable: %s", errors, unavailable)
                         .isGreaterThanOrEqualTo(target));
-    }
-
-    /** Milliseconds of the longest time, since this was asked last, in which no writer got an answer that it was waiting for. */
-    long longestWithoutWriteMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(longestNanos.getAndSet(0));
-    }
-
-    /** Milliseconds of the longest time, since this was asked last, that any one put took to be answered in whatever way. */
-    long longestAnswerMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(longestAnswerNanos.getAndSet(0));
     }
 
     /** What was neither acknowledged nor UNAVAILABLE, each once. */
