@@ -60,6 +60,9 @@ spec:
               unhealthyTimeoutInSecond:
                 description: How long a member may be unhealthy while there is a quorum, before it is replaced. Default 120.
                 type: integer
+              startupTimeoutInSecond:
+                description: The same for a member that is still starting, if it is longer. Default 1800.
+                type: integer
               clientAuthSecret:
                 description: For a cluster with authentication, a Secret with the username and password of a user with the root role.
                 type: string
@@ -192,4 +195,8 @@ spec:
               tls:
                 description: Which connections use TLS.
                 type: string
+              clusterIDs:
+                description: etcd's IDs of this cluster, the current one last. Each restore adds one.
+                type: array
+                items: {type: string}
               observedGeneration: {type: integer}

@@ -205,7 +205,8 @@ final class ClusterController {
                         seen.state(status.bootstrapped(), now),
                         seen.term(),
                         now,
-                        Duration.ofSeconds(seen.spec().unhealthyTimeoutInSecond()));
+                        Duration.ofSeconds(seen.spec().unhealthyTimeoutInSecond()),
+                        Duration.ofSeconds(seen.spec().startupTimeoutInSecond()));
         Step step = Planner.next(state);
         status.observed(seen, state, step);
         if (seen.spec().paused()) {

@@ -6,6 +6,7 @@ import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.operator.runtime.Statuses;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -89,7 +90,15 @@ public final class ClusterObjects {
                 && name.equals(object.getMetadata().getLabels().get(Labels.CLUSTER));
     }
 
+    /**
+     * Reads the cluster again after the orphan, as Kubernetes's controllers do: the garbage collector may just have released
+     * that from this cluster, and would delete it with the cluster if it were adopted. The pass ends then, since a claim that
+     * is left out would look lost.
+     */
     private <T extends HasMetadata> T adopt(T object) {
+        if (Statuses.current(kubernetes, cluster).isEmpty()) {
+            throw new KubernetesClientException("EtcdCluster " + name + " is being deleted");
+        }
         return patchMetadata(
                 object,
                 Map.of(
@@ -97,7 +106,7 @@ public final class ClusterObjects {
                         "ownerReferences", List.of(Labels.owner(cluster))));
     }
 
-    void annotate(HasMetadata object, Map<String, String> annotations) {
+    public void annotate(HasMetadata object, Map<String, String> annotations) {
         patchMetadata(object, Map.of("annotations", annotations));
     }
 

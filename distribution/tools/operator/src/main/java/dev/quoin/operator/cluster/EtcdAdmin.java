@@ -30,7 +30,14 @@ interface EtcdAdmin extends AutoCloseable {
      * @param linearizable whether it served a linearizable read before it listed the members
      * @param members empty if it did not list them, as a learner does not
      */
-    record Report(long id, long leader, long term, String version, boolean linearizable, List<Member> members) {}
+    record Report(
+            long clusterId,
+            long id,
+            long leader,
+            long term,
+            String version,
+            boolean linearizable,
+            List<Member> members) {}
 
     /** The reports by member name, and the errors of those that gave none. */
     record Survey(Map<String, Report> reports, Map<String, String> errors) {}

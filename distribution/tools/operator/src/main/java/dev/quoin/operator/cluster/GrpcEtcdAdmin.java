@@ -140,10 +140,11 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
     }
 
     private static CompletableFuture<Report> report(Client client, StatusResponse status) {
+        long cluster = status.getHeader().getClusterId();
         long id = status.getHeader().getMemberId();
         if (status.getIsLearner()) {
-            return CompletableFuture.completedFuture(
-                    new Report(id, status.getLeader(), status.getRaftTerm(), status.getVersion(), false, List.of()));
+            return CompletableFuture.completedFuture(new Report(
+                    cluster, id, status.getLeader(), status.getRaftTerm(), status.getVersion(), false, List.of()));
         }
         CompletableFuture<Boolean> read = status.getLeader() == 0
                 ? CompletableFuture.completedFuture(false)
@@ -153,7 +154,13 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
                 .thenApply(list -> {
                     List<Member> members = list.getMembersList();
                     return new Report(
-                            id, status.getLeader(), status.getRaftTerm(), status.getVersion(), linearizable, members);
+                            cluster,
+                            id,
+                            status.getLeader(),
+                            status.getRaftTerm(),
+                            status.getVersion(),
+                            linearizable,
+                            members);
                 }));
     }
 

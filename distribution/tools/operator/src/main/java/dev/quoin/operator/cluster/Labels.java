@@ -29,7 +29,10 @@ public final class Labels {
     /** On the first member's pod: its {@code --initial-cluster-state}, read at each start of the container. */
     static final String CLUSTER_STATE = EtcdCluster.GROUP + "/initial-cluster-state";
 
-    /** On a pod that was created on an existing claim. */
+    /**
+     * On a pod that was created on an existing claim: the digest of the policy that it was created with, which may differ
+     * from its claim's {@link #TEMPLATE}. Earlier releases wrote "true".
+     */
     static final String RESTARTED = EtcdCluster.GROUP + "/restarted";
 
     /**

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -78,7 +79,7 @@ public final class MemberPods {
     private final PodPolicy policy;
     private final boolean securityDefaults;
 
-    /** What a member runs. A member that restarts on its claim keeps what it was created with. */
+    /** What a member runs. A member that restarts on its claim keeps this, and gets the current policy. */
     private record Build(String image, String version, String template, boolean securityDefaults) {
         Map<String, String> annotations() {
             return Map.of(
@@ -165,7 +166,7 @@ public final class MemberPods {
                         Labels.annotation(claim, Labels.TEMPLATE),
                         defaults);
         Pod pod = pod(name, build, existing(name, members), true);
-        pod.getMetadata().getAnnotations().put(Labels.RESTARTED, "true");
+        pod.getMetadata().getAnnotations().put(Labels.RESTARTED, template());
         return pod;
     }
 
@@ -182,14 +183,33 @@ public final class MemberPods {
     }
 
     /** What a new member's claim records about it. */
-    Map<String, String> annotations() {
+    public Map<String, String> annotations() {
         return current().annotations();
     }
 
-    /** Whether a pod or claim differs from the spec. What coreos's operator created records no template. */
-    boolean outdated(String image, String template) {
-        return (!image.isEmpty() && !image.equals(spec.image()))
-                || (!template.isEmpty() && !template.equals(template()));
+    /** Whether a pod, or the claim that it restarted on, was created from another spec. */
+    public boolean outdated(Pod pod) {
+        return outdated(PodStates.image(pod), pod)
+                || (oldPolicy(pod) && !Labels.annotation(pod, Labels.RESTARTED).equals("true"));
+    }
+
+    public boolean outdated(PersistentVolumeClaim claim) {
+        return outdated(Labels.annotation(claim, Labels.IMAGE), claim);
+    }
+
+    private boolean outdated(String image, HasMetadata member) {
+        return (!image.isEmpty() && !image.equals(spec.image())) || differs(Labels.annotation(member, Labels.TEMPLATE));
+    }
+
+    /** Whether a pod was created with another policy. One that an earlier release restarted may have been. */
+    boolean oldPolicy(Pod pod) {
+        String restarted = Labels.annotation(pod, Labels.RESTARTED);
+        return differs(restarted.isEmpty() ? Labels.annotation(pod, Labels.TEMPLATE) : restarted);
+    }
+
+    /** What coreos's operator created records no template. */
+    private boolean differs(String template) {
+        return !template.isEmpty() && !template.equals(template());
     }
 
     private Build current() {

@@ -61,6 +61,14 @@ record Observation(
                 .orElse(0);
     }
 
+    /** That of the members that have a quorum, in hexadecimal. */
+    Optional<String> clusterId() {
+        return survey.reports().values().stream()
+                .filter(Report::linearizable)
+                .findFirst()
+                .map(report -> Long.toHexString(report.clusterId()));
+    }
+
     /**
      * Whether two members with a quorum list different members. That is either a change in progress or two clusters, and
      * neither list may be the reason to delete a pod.
@@ -80,7 +88,7 @@ record Observation(
                 Labels.annotation(claim, Labels.SEED)
                         .equals(cluster.getMetadata().getUid()),
                 claim.getSpec().getVolumeName() != null,
-                template.outdated(Labels.annotation(claim, Labels.IMAGE), Labels.annotation(claim, Labels.TEMPLATE)));
+                template.outdated(claim));
     }
 
     /** A member has no name before it starts, but its peer URL tells its pod. */

@@ -48,7 +48,9 @@ public final class PodProblems {
         String name = "container " + container.getName();
         if (state.getRunning() == null && exit != null && !Objects.equals(exit.getExitCode(), 0)) {
             String output = Objects.requireNonNullElse(exit.getMessage(), "").strip();
-            return Optional.of(name + " exited with " + exit.getExitCode() + (output.isEmpty() ? "" : ": ")
+            return Optional.of(name + " exited with " + exit.getExitCode()
+                    + ("OOMKilled".equals(exit.getReason()) ? " (OOMKilled)" : "")
+                    + (output.isEmpty() ? "" : ": ")
                     + output.substring(Math.max(0, output.length() - OUTPUT_CHARS_MAX))
                     + (DENIED.matcher(output).find()
                             ? "; make the volume writable by the pod's user, or set spec.pod.securityContext"

@@ -5,7 +5,9 @@ import dev.quoin.operator.model.Schedule;
 import dev.quoin.operator.plan.ClusterState;
 import dev.quoin.operator.plan.ClusterState.Flag;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -26,14 +28,14 @@ final class PodStates {
 
     private static final Pattern CROWDED = Pattern.compile("anti-affinity|topology spread|Insufficient|Too many pods");
 
+    /** The reasons for which a container waits while nothing has failed. */
+    private static final Pattern CREATING = Pattern.compile("ContainerCreating|PodInitializing");
+
     private PodStates() {}
 
     static ClusterState.Pod of(Pod pod, ClusterSpec spec, MemberPods template, Instant now) {
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         Instant created = time(pod.getMetadata().getCreationTimestamp(), now);
-        Instant notReadySince = condition(pod, "Ready")
-                .map(ready -> time(ready.getLastTransitionTime(), created))
-                .orElse(created);
         boolean ready = isTrue(pod, "Ready");
         boolean hasGate = pod.getSpec().getReadinessGates().stream()
                 .anyMatch(it -> Labels.VOTER_GATE.equals(it.getConditionType()));
@@ -49,9 +51,12 @@ final class PodStates {
                             unschedulable(pod).filter(PodStates::crowdedOut).isPresent();
                         case CRASHING ->
                             status(pod).getContainerStatuses().stream().anyMatch(PodStates::crashing);
+                        case STARTING -> !ready && starting(pod, now);
                         case OVERDUE ->
-                            !ready && now.isAfter(notReadySince.plusSeconds(spec.unhealthyTimeoutInSecond()));
-                        case OUTDATED -> template.outdated(image(pod), Labels.annotation(pod, Labels.TEMPLATE));
+                            !ready && now.isAfter(downSince(pod, now).plusSeconds(spec.unhealthyTimeoutInSecond()));
+                        case STALLED -> !ready && stalled(pod, spec, now);
+                        case OUTDATED -> template.outdated(pod);
+                        case OLD_POLICY -> template.oldPolicy(pod);
                         case SEED ->
                             Labels.annotation(pod, Labels.CLUSTER_STATE).equals("new");
                         case RESTARTED ->
@@ -64,6 +69,64 @@ final class PodStates {
         }
         Instant defragmented = time(Labels.annotation(pod, Labels.DEFRAGMENTED), created);
         return new ClusterState.Pod(flags, peers(pod), due(spec.defragmentation(), defragmented, now));
+    }
+
+    /** When a pod stopped being ready, or was deleted: its successor on the claim is worth waiting for. */
+    private static Instant downSince(Pod pod, Instant now) {
+        ObjectMeta metadata = pod.getMetadata();
+        if (pod.isMarkedForDeletion()) {
+            return time(metadata.getDeletionTimestamp(), now)
+                    .minusSeconds(Objects.requireNonNullElse(metadata.getDeletionGracePeriodSeconds(), 0L));
+        }
+        Instant created = time(metadata.getCreationTimestamp(), now);
+        return condition(pod, "Ready")
+                .map(ready -> time(ready.getLastTransitionTime(), created))
+                .orElse(created);
+    }
+
+    private static boolean starting(Pod pod, Instant now) {
+        if (pod.isMarkedForDeletion() || unschedulable(pod).isPresent()) {
+            return false;
+        }
+        if (phase(pod).equals("Pending")) {
+            return containers(pod).noneMatch(PodStates::failed);
+        }
+        return unreadyContainerStart(pod, now)
+                .filter(started -> !downSince(pod, now).isAfter(started))
+                .isPresent();
+    }
+
+    private static boolean stalled(Pod pod, ClusterSpec spec, Instant now) {
+        return unreadyContainerStart(pod, now)
+                .map(started -> starting(pod, now)
+                        ? started.plusSeconds(spec.startupTimeoutInSecond())
+                        : downSince(pod, now).plusSeconds(spec.unhealthyTimeoutInSecond()))
+                .filter(now::isAfter)
+                .isPresent();
+    }
+
+    /** When the etcd container started, if it runs and is not ready. A container on a lost node stays ready. */
+    private static Optional<Instant> unreadyContainerStart(Pod pod, Instant now) {
+        return status(pod).getContainerStatuses().stream()
+                .filter(it -> EtcdContainer.NAME.equals(it.getName()) && !Objects.equals(it.getReady(), true))
+                .findFirst()
+                .map(ContainerStatus::getState)
+                .map(ContainerState::getRunning)
+                .map(running -> time(running.getStartedAt(), now));
+    }
+
+    private static Stream<ContainerStatus> containers(Pod pod) {
+        return Stream.concat(
+                status(pod).getInitContainerStatuses().stream(), status(pod).getContainerStatuses().stream());
+    }
+
+    private static boolean failed(ContainerStatus container) {
+        ContainerState state = Objects.requireNonNullElseGet(container.getState(), ContainerState::new);
+        return state.getWaiting() != null
+                ? !CREATING.matcher(String.valueOf(state.getWaiting().getReason()))
+                        .matches()
+                : state.getTerminated() != null
+                        && !Objects.equals(state.getTerminated().getExitCode(), 0);
     }
 
     /** The scheduler's message. */

@@ -7,6 +7,7 @@ import dev.quoin.operator.plan.ClusterState;
 import dev.quoin.operator.plan.ClusterState.Member;
 import dev.quoin.operator.plan.Step;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,7 @@ final class StatusDraft {
     private static final String UPGRADING = "Upgrading";
     private static final String STILL_CREATING = "Cluster creating";
     private static final int MESSAGE_CHARS_MAX = 1024;
+    private static final int CLUSTER_IDS_MAX = 16;
 
     private final EtcdCluster cluster;
     private final ClusterStatus previous;
@@ -47,6 +49,7 @@ final class StatusDraft {
     private @Nullable String restore;
     private boolean bootstrapped;
     private @Nullable String tls;
+    private final List<String> clusterIds;
 
     StatusDraft(EtcdCluster cluster, Instant now) {
         this.cluster = cluster;
@@ -64,6 +67,7 @@ final class StatusDraft {
         currentVersion = previous.currentVersion();
         targetVersion = previous.targetVersion();
         tls = previous.tls();
+        clusterIds = new ArrayList<>(Objects.requireNonNullElse(previous.clusterIDs(), List.of()));
     }
 
     static Map<String, Condition> byType(ClusterStatus status) {
@@ -122,6 +126,7 @@ final class StatusDraft {
             if (tls == null && state.members().stream().noneMatch(Member::foreign)) {
                 tls = seen.spec().tls().mode();
             }
+            seen.clusterId().ifPresent(this::clusterId);
             progress(seen, state);
             if (!state.formerClaims().isEmpty() && size < state.size()) {
                 keptClaims =
@@ -139,6 +144,14 @@ final class StatusDraft {
                     + seen.problem(wait.reason())
                             .map(problem -> " (" + problem + ")")
                             .orElse(""));
+        }
+    }
+
+    private void clusterId(String id) {
+        clusterIds.remove(id);
+        clusterIds.add(id);
+        if (clusterIds.size() > CLUSTER_IDS_MAX) {
+            clusterIds.remove(0);
         }
     }
 
@@ -249,6 +262,7 @@ final class StatusDraft {
                 restore,
                 bootstrapped,
                 tls,
+                clusterIds.isEmpty() ? null : List.copyOf(clusterIds),
                 Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 0L));
     }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version without a leading {@code v}
  * @param unhealthyTimeoutInSecond how long a member may be unhealthy before it is replaced
+ * @param startupTimeoutInSecond the same for a member that is starting; never less
  * @param authSecret the Secret with the operator's user name and password
  */
 public record ClusterSpec(
@@ -19,6 +20,7 @@ public record ClusterSpec(
         PodPolicy pod,
         boolean disruptionBudget,
         long unhealthyTimeoutInSecond,
+        long startupTimeoutInSecond,
         @Nullable Schedule defragmentation,
         @Nullable String authSecret) {
 

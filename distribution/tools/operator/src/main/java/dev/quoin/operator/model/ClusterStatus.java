@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param restore the value of the restore annotation, once the cluster's reconciler has stopped changing members
  * @param bootstrapped set once the cluster has had a quorum; from then on it is never started empty again
  * @param tls which connections used TLS at that time: {@code none}, {@code peer}, {@code client} or {@code peer,client}
+ * @param clusterIDs etcd's IDs of this cluster in hexadecimal, the current one last; each restore adds one
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,10 +32,11 @@ public record ClusterStatus(
         @Nullable String restore,
         boolean bootstrapped,
         @Nullable String tls,
+        @Nullable List<String> clusterIDs,
         long observedGeneration) {
 
-    public static final ClusterStatus EMPTY =
-            new ClusterStatus(null, null, false, null, 0, null, 0, null, null, null, 0, null, null, false, null, 0);
+    public static final ClusterStatus EMPTY = new ClusterStatus(
+            null, null, false, null, 0, null, 0, null, null, null, 0, null, null, false, null, null, 0);
 
     /** Names of members. */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -22,6 +22,7 @@ final class SpecParser {
     private static final int SIZE_MAX = 9;
     private static final long SECONDS_MAX = 366L * 24 * 3600;
     private static final long DEFAULT_UNHEALTHY_SECONDS = 120;
+    private static final long DEFAULT_STARTUP_SECONDS = 1800;
     private static final String DEFAULT_REPOSITORY = "quay.io/coreos/etcd";
     private static final String DEFAULT_VERSION = "3.2.13";
     private static final Pattern VERSION = Pattern.compile("\\d{1,4}\\.\\d{1,4}\\.\\d{1,6}(-[\\w.-]{1,100})?");
@@ -54,6 +55,7 @@ final class SpecParser {
             @Nullable PodPolicy pod,
             @Nullable Boolean disruptionBudget,
             @Nullable Long unhealthyTimeoutInSecond,
+            @Nullable Long startupTimeoutInSecond,
             @Nullable Defragmentation defragmentation,
             @Nullable String clientAuthSecret) {}
 
@@ -89,6 +91,7 @@ final class SpecParser {
         PodPolicy pod = spec.pod() == null ? bind(MAPPER.createObjectNode(), PodPolicy.class) : spec.pod();
         validate(pod);
         long timeout = Objects.requireNonNullElse(spec.unhealthyTimeoutInSecond(), DEFAULT_UNHEALTHY_SECONDS);
+        long startup = Objects.requireNonNullElse(spec.startupTimeoutInSecond(), DEFAULT_STARTUP_SECONDS);
         return new ClusterSpec(
                 spec.size(),
                 repository,
@@ -98,6 +101,7 @@ final class SpecParser {
                 pod,
                 !Objects.equals(spec.disruptionBudget(), false),
                 seconds("spec.unhealthyTimeoutInSecond", timeout, 1),
+                Math.max(timeout, seconds("spec.startupTimeoutInSecond", startup, 1)),
                 schedule(spec.defragmentation()),
                 secret("spec.clientAuthSecret", spec.clientAuthSecret()));
     }

@@ -62,10 +62,16 @@ public record ClusterState(
         PENDING,
         /** The etcd container has exited and waits for its restart. */
         CRASHING,
-        /** Not ready for longer than the unhealthy timeout, with or without a quorum. */
+        /** Its containers are being created, or the etcd container runs and has not been ready since it started. */
+        STARTING,
+        /** Not ready, or terminating, for longer than the unhealthy timeout, with or without a quorum. */
         OVERDUE,
+        /** The etcd container runs, and has failed its probe for longer than the timeout that applies to it. */
+        STALLED,
         /** Its image or policy differs from the spec. */
         OUTDATED,
+        /** Its policy differs from the spec, so that a new pod on its claim would differ from it. */
+        OLD_POLICY,
         /** It would start a new cluster if it found no data. */
         SEED,
         /** It was created on an existing claim. */
@@ -88,6 +94,13 @@ public record ClusterState(
 
         public boolean alive() {
             return !is(Flag.FAILED) && !is(Flag.TERMINATING);
+        }
+
+        /** Whether it cannot start, and the spec has changed since it was created. */
+        boolean needsNewPolicy() {
+            return alive()
+                    && is(Flag.OLD_POLICY)
+                    && (is(Flag.UNSCHEDULABLE) || (is(Flag.OVERDUE) && (is(Flag.PENDING) || is(Flag.CRASHING))));
         }
     }
 

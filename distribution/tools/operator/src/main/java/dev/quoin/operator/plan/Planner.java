@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  *   <li>A pod or claim that may hold data is deleted only after its member was removed, as confirmed by a quorum.
  *       A voter's claim stays until the cluster has its size again and all members are healthy.
  *   <li>A member that still has its data is given up only after the timeout, which runs only while there is a quorum.
+ *       A member that is starting has a longer one.
  *   <li>An outdated member is replaced by a new one, which joins first. So an image that does not start harms nothing,
  *       and no image has to read the data directory of another.
  * </ul>
@@ -92,6 +93,9 @@ public final class Planner {
             if (pod == null && claim) {
                 return Optional.of(new Step.RestartMember(member.name()));
             }
+            if (pod != null && claim && !member.healthy() && pod.needsNewPolicy()) {
+                return Optional.of(new Step.DeletePod(member.name()));
+            }
             boolean failed = pod != null && pod.is(Flag.FAILED) && !pod.is(Flag.TERMINATING);
             boolean keepsFailing = failed
                     && state.is(member, Flag.RESTARTED)
@@ -154,10 +158,11 @@ public final class Planner {
         return state.active().stream()
                 .filter(member -> !member.healthy())
                 .findFirst()
-                .map(
-                        member -> new Step.Wait(
-                                "waiting for member " + member.name()
-                                        + " to become healthy; it is replaced if its pod stays unready for spec.unhealthyTimeoutInSecond"));
+                .map(member -> new Step.Wait("waiting for member " + member.name()
+                        + (state.is(member, Flag.STARTING)
+                                ? " to start; it is replaced if that takes longer than spec.startupTimeoutInSecond"
+                                : " to become healthy; it is replaced if its pod stays unready for"
+                                        + " spec.unhealthyTimeoutInSecond")));
     }
 
     private Optional<Step> resize() {

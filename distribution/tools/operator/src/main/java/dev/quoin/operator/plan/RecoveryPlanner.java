@@ -16,6 +16,7 @@ final class RecoveryPlanner {
         return bootstrap(state)
                 .or(() -> startNewVoter(state))
                 .or(() -> restartOnClaims(state))
+                .or(() -> applyPolicy(state))
                 .orElseGet(() -> recoverable(state) ? awaitQuorum(state) : new Step.QuorumLost());
     }
 
@@ -39,7 +40,13 @@ final class RecoveryPlanner {
                 ? ""
                 : "; if their nodes are gone for good, let the members restart on their claims with: kubectl delete pod --force "
                         + String.join(" ", terminating);
-        return new Step.Wait("waiting for a quorum: bring back a majority of the members" + restart
+        String unchanged = state.pods().entrySet().stream()
+                .filter(pod -> pod.getValue().needsNewPolicy())
+                .findFirst()
+                .map(pod -> "; the changed spec cannot reach pod " + pod.getKey()
+                        + ", since a member without a claim loses its data with its pod")
+                .orElse("");
+        return new Step.Wait("waiting for a quorum: bring back a majority of the members" + restart + unchanged
                 + "; if their volumes are lost, restore the cluster from a backup");
     }
 
@@ -101,6 +108,26 @@ final class RecoveryPlanner {
                 .filter(pod -> pod.getValue().is(Flag.FAILED) && !pod.getValue().is(Flag.TERMINATING))
                 .findFirst()
                 .map(pod -> new Step.DeletePod(pod.getKey()));
+    }
+
+    /**
+     * Deletes a pod that a changed spec may repair, so that it is created again on its claim. Every pod that runs is
+     * unready without a quorum, so one is deleted only if a majority runs and still forms none.
+     */
+    private static Optional<Step> applyPolicy(ClusterState state) {
+        long running = state.pods().values().stream()
+                .filter(pod -> pod.is(Flag.STALLED) || (pod.is(Flag.RESTARTED) && !pod.is(Flag.OLD_POLICY)))
+                .filter(Pod::alive)
+                .count();
+        boolean majorityRuns = running >= ClusterState.majority(state.pods().size());
+        for (var entry : state.pods().entrySet()) {
+            Pod pod = entry.getValue();
+            boolean stalled = majorityRuns && pod.alive() && pod.is(Flag.STALLED) && pod.is(Flag.OLD_POLICY);
+            if ((stalled || pod.needsNewPolicy()) && state.claims().containsKey(entry.getKey())) {
+                return Optional.of(new Step.DeletePod(entry.getKey()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean recoverable(ClusterState state) {

@@ -1,5 +1,6 @@
 package dev.quoin.operator.plan;
 
+import dev.quoin.operator.plan.ClusterState.Flag;
 import dev.quoin.operator.plan.ClusterState.Member;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,8 +18,13 @@ public final class UnhealthyTimer {
     private final Map<String, Instant> since = new HashMap<>();
     private long term;
 
-    /** Returns the state with the members whose time has run out. */
-    public ClusterState observe(ClusterState state, long raftTerm, Instant now, Duration timeout) {
+    /**
+     * Returns the state with the members whose time has run out.
+     *
+     * @param startupTimeout applies instead while a member's pod is starting. A restart of its container does not renew it
+     */
+    public ClusterState observe(
+            ClusterState state, long raftTerm, Instant now, Duration timeout, Duration startupTimeout) {
         if (raftTerm != term) {
             since.clear();
             term = raftTerm;
@@ -29,9 +35,10 @@ public final class UnhealthyTimer {
                 .collect(Collectors.toSet());
         since.keySet().retainAll(unhealthy);
         unhealthy.forEach(name -> since.putIfAbsent(name, now));
-        return state.withTimedOut(since.entrySet().stream()
-                .filter(entry -> now.isAfter(entry.getValue().plus(timeout)))
-                .map(Map.Entry::getKey)
+        return state.withTimedOut(state.members().stream()
+                .filter(member -> now.isAfter(since.getOrDefault(member.name(), now)
+                        .plus(state.is(member, Flag.STARTING) ? startupTimeout : timeout)))
+                .map(Member::name)
                 .collect(Collectors.toSet()));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life of a cluster under its reconciler. */
 final class ClusterReconcilerTest extends ClusterFixture {
@@ -199,6 +202,26 @@ final class ClusterReconcilerTest extends ClusterFixture {
         assertThat(running(SPEC + "size: 1, " + CLAIMS)).isEqualTo(pods);
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {PersistentVolumeClaim.class, Pod.class, Service.class, PodDisruptionBudget.class})
+    void adoptsNothingWhileItIsDeletedWithoutItsDependents(Class<? extends HasMetadata> type) {
+        running(SPEC + "size: 1, " + CLAIMS);
+        cluster.edit(it -> it.getMetadata().setFinalizers(List.of("orphan")));
+        cluster.afterRead = () -> {
+            deleteAll(EtcdCluster.class);
+            for (HasMetadata object : cluster.all(type)) {
+                object.getMetadata().setOwnerReferences(List.of());
+                client.resource(object).update();
+            }
+        };
+        cluster.pass();
+        assertThat(cluster.all(type))
+                .isNotEmpty()
+                .allSatisfy(
+                        it -> assertThat(it.getMetadata().getOwnerReferences()).isEmpty());
+        assertThat(cluster.etcd.calls).isEmpty();
+    }
+
     @Test
     void changesNothingWhilePausedOrRestoring() {
         running(SPEC + "size: 1");
@@ -213,8 +236,10 @@ final class ClusterReconcilerTest extends ClusterFixture {
         assertThat(cluster.status().reason()).isEqualTo("waiting for the restore");
         assertThat(cluster.etcd.calls).isEmpty();
 
+        cluster.etcd.clusterId = 0xb;
         cluster.edit(it -> it.getMetadata().setAnnotations(Map.of()));
         assertThat(running(SPEC + "size: 2")).hasSize(2);
+        assertThat(cluster.status().clusterIDs()).containsExactly("a", "b");
         assertThat(cluster.status()).matches(it -> it.restore() == null && !it.controlPaused());
     }
 

@@ -16,6 +16,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     final List<String> calls = new ArrayList<>();
     final Set<String> down = new HashSet<>();
     String version = "3.5.33";
+    long clusterId = 0xa;
     Login login;
     String leader = "";
     String refusal = "";
@@ -66,7 +67,16 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
             long leaderId = quorum ? members.get(leader).getID() : 0;
             List<Member> list = voter ? List.copyOf(members.values()) : List.of();
             survey.reports()
-                    .put(name, new Report(members.get(name).getID(), leaderId, term, version, quorum && voter, list));
+                    .put(
+                            name,
+                            new Report(
+                                    clusterId,
+                                    members.get(name).getID(),
+                                    leaderId,
+                                    term,
+                                    version,
+                                    quorum && voter,
+                                    list));
         }
         return survey;
     }

@@ -30,6 +30,9 @@ final class MockCluster {
     /** Whether each pass has a new controller, as after a kill. */
     boolean restarts = true;
 
+    /** Runs in each pass, once that has read the EtcdCluster. */
+    Runnable afterRead = () -> {};
+
     private final KubernetesClient client;
     private final ClusterMetrics clusterMetrics = new ClusterMetrics(metrics);
     private final EtcdCluster template = new EtcdCluster();
@@ -109,7 +112,10 @@ final class MockCluster {
                     clusterMetrics,
                     etcd,
                     cluster -> "waiting for the restore",
-                    () -> Instant.now().plus(clockOffset));
+                    () -> {
+                        afterRead.run();
+                        return Instant.now().plus(clockOffset);
+                    });
         }
         return controller.reconcile(template);
     }

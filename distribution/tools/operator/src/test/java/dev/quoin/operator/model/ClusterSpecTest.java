@@ -80,6 +80,7 @@ final class ClusterSpecTest {
             spec.version                        | version: 3.5
             spec.repository                     | repository: "etcd:v3.5.0"
             spec.unhealthyTimeoutInSecond       | unhealthyTimeoutInSecond: 0
+            spec.startupTimeoutInSecond         | startupTimeoutInSecond: 0
             spec.TLS.static.operatorSecret      | TLS: {static: {member: {serverSecret: s}}}
             spec.TLS.static.member.serverSecret | TLS: {static: {operatorSecret: s}}
             spec.TLS.static.member.peerSecret   | TLS: {static: {member: {peerSecret: ../x}}}

@@ -11,17 +11,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Seeded histories of spec changes, faults, outages with late nodes, refusals and restarts of the operator.
- * {@link SimulatedCluster} checks each step; once
- * the faults end, the cluster must reach its spec unless a majority has lost its data.
+ * Seeded histories of spec changes, faults, slow starts, members that cannot start, outages with late nodes, refusals and restarts of
+ * the operator. {@link SimulatedCluster} checks each step; once the faults end and the spec is corrected,
+ * the cluster must reach its spec unless a majority has lost its data.
  */
 final class PlannerPropertyTest {
     private static final int SEEDS = 400;
     private static final int CHAOS_PASSES = 200;
-    private static final int CALM_PASSES_MAX = 1000;
+    private static final int CALM_PASSES_MAX = 2000;
     private static final Set<Feature> MODERN = Set.of(Feature.LEADER_TRANSFER, Feature.LEARNERS);
     private static final List<Set<Feature>> VERSIONS =
             List.of(MODERN, MODERN, Set.of(Feature.LEADER_TRANSFER), Set.of());
@@ -79,6 +80,41 @@ final class PlannerPropertyTest {
         assertThat(cluster.committed).isGreaterThan(committed);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "certificates", "node selector"})
+    void aCorrectedSpecReachesAllMembersWhenNoneCanStart(String wrong) {
+        SimulatedCluster cluster = running(3);
+        switch (wrong) {
+            case "memory" -> outgrowMemory(cluster, 1);
+            case "certificates" -> cluster.validCertificates = 1;
+            default -> {
+                cluster.spec = -2;
+                cluster.pods.clear();
+            }
+        }
+        for (int i = 0; i < CHAOS_PASSES; i++) {
+            pass(cluster, false, false);
+        }
+        assertThat(cluster.quorum()).isFalse();
+        cluster.spec = 1;
+        assertConverges(cluster);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "1000000, false"})
+    void waitsForASlowStartButNotForEver(int timeouts, boolean kept) {
+        SimulatedCluster cluster = running(3);
+        String drained = cluster.members.keySet().iterator().next();
+        cluster.loadTime = timeouts * SimulatedCluster.TIMEOUT;
+        cluster.end(drained, Flag.TERMINATING);
+        for (int i = 0; i < 2 * SimulatedCluster.TIMEOUT; i++) {
+            pass(cluster, false, false);
+        }
+        cluster.loadTime = 0;
+        assertConverges(cluster);
+        assertThat(cluster.members.containsKey(drained)).isEqualTo(kept);
+    }
+
     private SimulatedCluster running(int size) {
         SimulatedCluster cluster = new SimulatedCluster(new Random(1), MODERN);
         cluster.size = size;
@@ -91,6 +127,7 @@ final class PlannerPropertyTest {
         SimulatedCluster cluster = new SimulatedCluster(random, VERSIONS.get(random.nextInt(VERSIONS.size())));
         cluster.size = 1 + random.nextInt(5);
         cluster.volumes = random.nextInt(3) > 0;
+        cluster.loadTime = random.nextInt(3) > 0 ? 0 : random.nextInt(3 * SimulatedCluster.TIMEOUT);
         int calm = 5 + random.nextInt(40);
         for (int i = 0; i < CHAOS_PASSES; i++) {
             if (random.nextInt(calm) == 0) {
@@ -106,7 +143,7 @@ final class PlannerPropertyTest {
         }
         cluster.quota = Integer.MAX_VALUE;
         cluster.pods.values().forEach(pod -> pod.returnsAt = 0);
-        cluster.spec = Math.abs(cluster.spec);
+        cluster.spec = Math.max(Math.abs(cluster.spec), Math.max(cluster.enoughMemory, cluster.validCertificates));
         cluster.pods.values().forEach(pod -> pod.hung = false);
         if (cluster.bootstrapped && !cluster.majorityHasData()) {
             for (int i = 0; i < CHAOS_PASSES; i++) {
@@ -122,7 +159,7 @@ final class PlannerPropertyTest {
         Random random = cluster.random;
         List<String> pods = List.copyOf(cluster.pods.keySet());
         String victim = pods.isEmpty() ? "" : pods.get(random.nextInt(pods.size()));
-        switch (random.nextInt(pods.isEmpty() ? 4 : 13)) {
+        switch (random.nextInt(pods.isEmpty() ? 4 : 14)) {
             case 0 -> cluster.size = 1 + random.nextInt(7);
             case 1 -> cluster.spec = generation;
             case 2 -> cluster.spec = -generation;
@@ -134,8 +171,20 @@ final class PlannerPropertyTest {
             case 8 -> cluster.timer = new UnhealthyTimer();
             case 9 -> cluster.quota = cluster.claims.size() + random.nextInt(3);
             case 10, 11 -> outage(cluster);
+            case 12 -> {
+                if (random.nextBoolean()) {
+                    outgrowMemory(cluster, generation);
+                } else {
+                    cluster.validCertificates = generation;
+                }
+            }
             default -> cluster.pods.values().forEach(pod -> pod.due = true);
         }
+    }
+
+    private static void outgrowMemory(SimulatedCluster cluster, int generation) {
+        cluster.enoughMemory = generation;
+        cluster.pods.values().forEach(pod -> pod.running = false);
     }
 
     /** All nodes go down for longer than the timeout, and return one by one. The operator may see none of it. */
@@ -166,7 +215,10 @@ final class PlannerPropertyTest {
         assertThat(state.members()).hasSize(cluster.size).allSatisfy(member -> {
             assertThat(member.healthy() && !member.pending()).isTrue();
             assertThat(cluster.pods.get(member.name()))
-                    .matches(pod -> pod.spec == cluster.spec && !pod.due && !pod.flags.contains(Flag.GATED));
+                    .matches(pod -> pod.spec == cluster.spec
+                            && pod.policy == cluster.spec
+                            && !pod.due
+                            && !pod.flags.contains(Flag.GATED));
         });
         assertThat(cluster.members.keySet()).containsAll(cluster.claims.keySet());
     }

@@ -21,6 +21,8 @@ final class SimulatedCluster {
     /** In ticks. */
     static final int TIMEOUT = 10;
 
+    static final int STARTUP_TIMEOUT = 5 * TIMEOUT;
+
     /** A data directory. It holds all writes up to its index, or nothing at index 0. */
     static final class Disk {
         long index;
@@ -36,8 +38,16 @@ final class SimulatedCluster {
         final Set<Flag> flags = EnumSet.noneOf(Flag.class);
         Set<String> peers = Set.of();
         Disk disk = new Disk();
+
+        /** The generation of its image, which a pod on an existing claim takes from that. */
         int spec;
+
+        /** The generation of its policy. */
+        int policy;
+
         boolean running;
+        long startedAt;
+        long loadedAt;
         boolean hung;
         boolean due;
         long readyAt;
@@ -56,8 +66,17 @@ final class SimulatedCluster {
     int size;
     boolean volumes;
 
-    /** The generation of image and policy. Pods of a negative one never start; if it is even, no node suits them. */
+    /** The generation of image and policy. A negative one has a wrong image if it is odd, and else suits no node. */
     int spec;
+
+    /** Pods of a policy before this generation are killed for memory when they start. */
+    int enoughMemory;
+
+    /** Pods of a policy before this generation run, but reach no peer. */
+    int validCertificates;
+
+    /** The ticks from a member's start until it serves. */
+    int loadTime;
 
     /** Each pod needs a node of its own. */
     int nodes = Integer.MAX_VALUE;
@@ -82,7 +101,25 @@ final class SimulatedCluster {
 
     private boolean up(String name) {
         Pod pod = pods.get(name);
-        return pod != null && pod.running && !pod.hung && time >= pod.returnsAt && members.containsKey(name);
+        return pod != null
+                && pod.running
+                && !pod.hung
+                && time >= Math.max(pod.returnsAt, pod.loadedAt)
+                && Math.abs(pod.policy) >= validCertificates
+                && members.containsKey(name);
+    }
+
+    private static boolean wrongImage(Pod pod) {
+        return pod.spec < 0 && pod.spec % 2 != 0;
+    }
+
+    private boolean starting(Pod pod) {
+        return pod.running && pod.readyAt < pod.startedAt;
+    }
+
+    /** Whether only a new pod, with a later policy, can serve. */
+    private boolean doomed(Pod pod) {
+        return Math.abs(pod.policy) < Math.max(enoughMemory, validCertificates);
     }
 
     private List<String> voters() {
@@ -100,7 +137,7 @@ final class SimulatedCluster {
         long withData = voters().stream()
                 .filter(name -> claims.containsKey(name)
                         || !members.get(name).started
-                        || (pods.containsKey(name) && alive(pods.get(name))))
+                        || (pods.containsKey(name) && alive(pods.get(name)) && !doomed(pods.get(name))))
                 .count();
         return withData > voters().size() / 2;
     }
@@ -155,14 +192,18 @@ final class SimulatedCluster {
         pod.flags.removeAll(Set.of(Flag.UNSCHEDULABLE, Flag.CROWDED_OUT));
         if (pods.values().stream().filter(other -> other.running).count() >= nodes) {
             pod.flags.addAll(Set.of(Flag.UNSCHEDULABLE, Flag.CROWDED_OUT));
-        } else if (pod.spec < 0 && pod.spec % 2 == 0) {
+        } else if (pod.policy < 0 && pod.policy % 2 == 0) {
             pod.flags.add(Flag.UNSCHEDULABLE);
-        } else if (pod.spec >= 0 && pod.flags.contains(Flag.SEED) && pod.disk.index == 0) {
+        } else if (wrongImage(pod)) {
+            return;
+        } else if (Math.abs(pod.policy) < enoughMemory) {
+            pod.flags.add(Flag.CRASHING);
+        } else if (pod.flags.contains(Flag.SEED) && pod.disk.index == 0) {
             assertThat(committed).as("writes before an empty start").isZero();
             members.clear();
             members.put(name, new Member());
             pod.running = true;
-        } else if (pod.spec >= 0 && members.containsKey(name)) {
+        } else if (members.containsKey(name)) {
             pod.running = pod.disk.index > 0 || pod.peers.equals(members.keySet());
             if (pod.running) {
                 pod.flags.remove(Flag.CRASHING);
@@ -170,12 +211,18 @@ final class SimulatedCluster {
                 pod.flags.add(Flag.CRASHING);
             }
         }
+        pod.startedAt = time;
+        pod.loadedAt = time + loadTime;
     }
 
     /** Ends a pod as an eviction or a deletion does. */
     void end(String name, Flag how) {
         pods.get(name).flags.add(how);
         pods.get(name).running = false;
+        if (how == Flag.TERMINATING) {
+            pods.get(name).readyAt = time;
+            pods.get(name).flags.remove(Flag.OVERDUE);
+        }
     }
 
     /** What the operator sees. If it is unlucky, some of its calls to members time out. */
@@ -194,19 +241,8 @@ final class SimulatedCluster {
                 name.equals(leader),
                 false)));
         Map<String, ClusterState.Pod> podStates = new TreeMap<>();
-        pods.forEach((name, pod) -> {
-            Set<Flag> flags = EnumSet.copyOf(pod.flags);
-            if (pod.spec < 0 || flags.contains(Flag.UNSCHEDULABLE)) {
-                flags.add(Flag.PENDING);
-            }
-            if (pod.spec != spec) {
-                flags.add(Flag.OUTDATED);
-            }
-            if (up(name) && quorum() && !flags.contains(Flag.GATED)) {
-                flags.add(Flag.READY);
-            }
-            podStates.put(name, new ClusterState.Pod(flags, pod.peers, pod.due ? Instant.EPOCH : null));
-        });
+        pods.forEach((name, pod) ->
+                podStates.put(name, new ClusterState.Pod(flags(name, pod), pod.peers, pod.due ? Instant.EPOCH : null)));
         Map<String, ClusterState.Claim> claimStates = new TreeMap<>();
         claims.forEach((name, claim) -> claimStates.put(
                 name, new ClusterState.Claim(claim.seed(), claim.disk().index > 0, claim.spec() != spec)));
@@ -216,7 +252,36 @@ final class SimulatedCluster {
         }
         ClusterState state = new ClusterState(
                 size, bootstrapped, quorum, listed ? list : List.of(), podStates, claimStates, features, Set.of());
-        return timer.observe(state, term, Instant.ofEpochSecond(time), Duration.ofSeconds(TIMEOUT));
+        return timer.observe(
+                state,
+                term,
+                Instant.ofEpochSecond(time),
+                Duration.ofSeconds(TIMEOUT),
+                Duration.ofSeconds(STARTUP_TIMEOUT));
+    }
+
+    private Set<Flag> flags(String name, Pod pod) {
+        Set<Flag> flags = EnumSet.copyOf(pod.flags);
+        boolean late = starting(pod) ? time > pod.startedAt + STARTUP_TIMEOUT : flags.contains(Flag.OVERDUE);
+        Map.of(
+                        Flag.PENDING,
+                        wrongImage(pod) || flags.contains(Flag.UNSCHEDULABLE),
+                        Flag.OUTDATED,
+                        pod.spec != spec || pod.policy != spec,
+                        Flag.OLD_POLICY,
+                        pod.policy != spec,
+                        Flag.READY,
+                        up(name) && quorum() && !flags.contains(Flag.GATED),
+                        Flag.STARTING,
+                        starting(pod),
+                        Flag.STALLED,
+                        pod.running && time >= pod.returnsAt && late)
+                .forEach((flag, holds) -> {
+                    if (holds) {
+                        flags.add(flag);
+                    }
+                });
+        return flags;
     }
 
     /** Executes a step. If the operator is killed meanwhile, only the first of two requests takes effect. */
@@ -281,13 +346,15 @@ final class SimulatedCluster {
                 && (claims.containsKey(name) || (pods.containsKey(name) && alive(pods.get(name))))) {
             assertThat(time - Math.max(lastWithoutQuorum, members.get(name).seenHealthy))
                     .as("the time that %s had to return to a quorum", name)
-                    .isGreaterThan(TIMEOUT);
+                    .isGreaterThan(pods.containsKey(name) && starting(pods.get(name)) ? STARTUP_TIMEOUT : TIMEOUT);
         }
         if (cause == Step.Cause.OUTDATED && name.equals(leader)) {
             assertThat(features).as("the leader transfers leadership first").doesNotContain(Feature.LEADER_TRANSFER);
             assertThat(voters())
                     .as("the leader is last")
-                    .allMatch(other -> other.equals(name) || !up(other) || pods.get(other).spec == spec);
+                    .allMatch(other -> other.equals(name)
+                            || !up(other)
+                            || !flags(other, pods.get(other)).contains(Flag.OUTDATED));
         }
     }
 
@@ -308,6 +375,16 @@ final class SimulatedCluster {
             assertThat(members.get(gate.name()).learner).isFalse();
             pods.get(gate.name()).flags.remove(Flag.GATED);
         } else if (step instanceof Step.DeletePod delete) {
+            Pod pod = pods.get(delete.name());
+            if (bootstrapped
+                    && members.containsKey(delete.name())
+                    && members.get(delete.name()).started
+                    && alive(pod)) {
+                assertThat(claims).as("claims when a member's pod is deleted").containsKey(delete.name());
+                assertThat(pod.running && time < pod.loadedAt)
+                        .as("whether %s is still loading", delete.name())
+                        .isFalse();
+            }
             end(delete.name(), Flag.TERMINATING);
         } else if (step instanceof Step.DeleteClaim delete) {
             if (committed > 0) {
@@ -338,6 +415,7 @@ final class SimulatedCluster {
         Pod pod = new Pod();
         pod.flags.add(flag);
         pod.spec = podSpec;
+        pod.policy = spec;
         pod.readyAt = time;
         pod.disk = disk;
         pod.peers = new TreeSet<>(members.keySet());
