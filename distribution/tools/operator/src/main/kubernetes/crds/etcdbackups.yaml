@@ -58,6 +58,9 @@ spec:
                     description: Archive the log below the path, with a base snapshot every backupIntervalInSecond (default 86400).
                     type: boolean
                   retentionInSecond: {type: integer, description: How far back a continuous backup reaches. Default 604800.}
+                  acceptCluster:
+                    description: The ID of a cluster that may continue another's archive. Not needed after a restore of the same EtcdCluster.
+                    type: string
               storageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:
                 description: A file in Amazon S3, or in a store that speaks its protocol.
@@ -95,6 +98,8 @@ spec:
               message: {type: string, description: "The progress of a running attempt, or a warning."}
               observedGeneration: {type: integer}
               lastExecutionDate: {type: string, format: date-time, description: When the last attempt started.}
+              ownedPath: {type: string, description: "The store and path that this backup has written to, and that others are refused."}
+              timeline: {type: integer, description: The timeline that a continuous backup writes.}
               lastSuccessDate: {type: string, format: date-time, description: When the last backup was verified.}
               etcdVersion: {type: string, description: Of the member that gave that backup.}
               etcdRevision: {type: integer, description: Of that backup.}

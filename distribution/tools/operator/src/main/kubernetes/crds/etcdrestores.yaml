@@ -43,6 +43,7 @@ spec:
                   name: {type: string, description: An EtcdCluster in this namespace.}
               revision: {type: integer, description: Restore this revision of a continuous backup.}
               time: {type: string, description: "Restore this time (RFC 3339) of a continuous backup, or \"latest\"."}
+              timeline: {type: integer, description: "The timeline of that revision or time. Needed only if it is in several."}
               revisionBump: {type: integer, description: What is added to the revision. Default 1000000000.}
               backupStorageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:
@@ -78,7 +79,7 @@ spec:
               phase: {type: string, description: "Pending, Verifying, Verified, Restoring, Succeeded or Failed."}
               succeeded: {type: boolean, description: Whether the first member serves the restored data.}
               reason: {type: string, description: Why the restore failed.}
-              message: {type: string, description: What the restore is doing or waiting for.}
+              message: {type: string, description: "What the restore is doing or waiting for; once it has succeeded, its warnings."}
               observedGeneration: {type: integer}
               plan:
                 description: Recorded once the backup is verified.
@@ -90,4 +91,9 @@ spec:
                   sha256: {type: string, description: Of the backup's file.}
                   backupRevision: {type: integer}
                   backupIndex: {type: integer, description: The last entry of a continuous backup that is restored.}
+                  backupTimeline: {type: integer, description: The timeline of that entry.}
+                  warnings:
+                    description: Why the restored state may not be the one that the spec asks for.
+                    type: array
+                    items: {type: string}
                   newRevision: {type: integer, description: At which the restored cluster starts.}

@@ -80,6 +80,7 @@ final class BackupScenarioTest {
         KUBERNETES.apply(NAMESPACE, example("restore").replaceFirst("path: my-bucket.*", "path: " + path));
         killOperatorWhileTheSeedWaits(cluster);
         awaitPhase("etcdrestore/example", "Succeeded");
+        cluster.patch("{\"pod\":null}");
 
         cluster.awaitSteady(3);
         assertRestored(cluster, saved);
@@ -151,7 +152,6 @@ final class BackupScenarioTest {
         eventually("a failed download")
                 .ignoreException(IllegalStateException.class)
                 .until(() -> KUBERNETES.log(seed, "restore").contains("Failed to restore the backup"));
-        cluster.patch("{\"pod\":null}");
         kubectl("scale", "deployment/etcd-operator", "--replicas=1");
     }
 
@@ -259,9 +259,11 @@ final class BackupScenarioTest {
         awaitPhase("etcdrestore/moment", "Succeeded");
         cluster.awaitSteady(1);
         assertRestored(cluster, saved);
-        eventually("the refusal")
-                .untilAsserted(
-                        () -> assertThat(status("etcdbackup/moment", "Reason")).contains("the archive is of cluster"));
+        String continued = Long.toString(saved.getHeader().getRevision() + BUMP + 1);
+        eventually("the next timeline")
+                .untilAsserted(() -> assertThat(kubectl("get", "etcdbackup/moment", "-o", "jsonpath={.status}"))
+                        .contains("\"timeline\":2", "\"etcdRevision\":" + continued));
+        assertThat(KUBERNETES.events(NAMESPACE, "moment")).anyMatch(event -> event.startsWith("NewTimeline"));
         kubectl("delete", "etcdbackup/moment");
         cluster.delete();
     }

@@ -11,6 +11,7 @@ final class BackupMetrics {
     private final Metrics.Family lastSuccess;
     private final Metrics.Family size;
     private final Metrics.Family duration;
+    private final Metrics.Family timeline;
 
     BackupMetrics(Metrics metrics) {
         attempts = metrics.counter("etcd_operator_backups_attempt_total", "Backups that were attempted");
@@ -19,6 +20,7 @@ final class BackupMetrics {
                 metrics.gauge("etcd_operator_backups_last_success", "Unix time of the last verified backup, or 0");
         size = metrics.gauge("etcd_operator_backups_size_bytes", "Size of the last verified backup");
         duration = metrics.gauge("etcd_operator_backups_duration_seconds", "Duration of the last attempt");
+        timeline = metrics.gauge("etcd_operator_backups_timeline", "The timeline that a continuous backup writes");
     }
 
     void attempted(EtcdBackup backup, boolean succeeded, double seconds) {
@@ -36,10 +38,14 @@ final class BackupMetrics {
         String date = status.lastSuccessDate();
         lastSuccess.set(date == null ? 0 : (double) OffsetDateTime.parse(date).toEpochSecond(), labels(backup));
         size.set(status.size() == null ? 0 : status.size().doubleValue(), labels(backup));
+        if (status.timeline() != null) {
+            timeline.set(status.timeline(), labels(backup));
+        }
     }
 
     void forget(EtcdBackup backup) {
-        List.of(attempts, successes, lastSuccess, size, duration).forEach(family -> family.remove(labels(backup)));
+        List.of(attempts, successes, lastSuccess, size, duration, timeline)
+                .forEach(family -> family.remove(labels(backup)));
     }
 
     private static String[] labels(EtcdBackup backup) {

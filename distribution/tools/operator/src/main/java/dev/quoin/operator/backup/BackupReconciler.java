@@ -25,8 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -43,9 +41,6 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration ARCHIVER_POLL = Duration.ofSeconds(5);
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
-    private static final Comparator<EtcdBackup> AGE = Comparator.comparing(
-                    (EtcdBackup it) -> it.getMetadata().getCreationTimestamp())
-            .thenComparing(it -> it.getMetadata().getUid());
 
     private final KubernetesClient kubernetes;
     private final Scope scope;
@@ -54,6 +49,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     private final Stores stores;
     private final WorkDirectory work;
     private final InstantSource clock;
+    private final PathOwners paths;
     private final ContinuousBackups continuous;
     private final Semaphore slots = new Semaphore(CONCURRENT_BACKUPS_MAX);
 
@@ -71,7 +67,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
         this.stores = stores;
         this.work = work;
         this.clock = clock;
-        this.continuous = new ContinuousBackups(kubernetes, stores, work);
+        this.paths = new PathOwners(kubernetes, scope);
+        this.continuous = new ContinuousBackups(kubernetes, scope, stores, work, paths);
     }
 
     @Override
@@ -98,9 +95,11 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             }
             continuous.stop(backup);
             if (untilDue(backup, spec).filter(Duration::isZero).isPresent()) {
-                refuseSharedPath(backup, spec);
+                paths.check(backup, spec);
                 if (!slots.tryAcquire()) {
-                    write(backup, status(backup).progress(BackupStatus.PENDING, "waiting for other backups to finish"));
+                    write(
+                            backup,
+                            backup.status().progress(BackupStatus.PENDING, "waiting for other backups to finish"));
                     return Optional.of(POLL);
                 }
                 try {
@@ -109,38 +108,43 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
                     slots.release();
                 }
             }
-            Duration least = BackupStatus.PENDING.equals(status(backup).phase()) ? POLL : PAUSE_MIN;
+            Duration least = BackupStatus.PENDING.equals(backup.status().phase()) ? POLL : PAUSE_MIN;
             return untilDue(backup, spec).map(delay -> delay.compareTo(least) < 0 ? least : delay);
         } catch (InvalidSpecException e) {
             continuous.stop(backup);
-            if (!Objects.equals(status(backup).reason(), e.getMessage())) {
+            if (!Objects.equals(backup.status().reason(), e.getMessage())) {
                 fail(backup, "InvalidSpec", Transfer.describe(e), clock.instant());
             }
             return Optional.empty();
         } finally {
-            metrics.show(backup, status(backup));
+            metrics.show(backup, backup.status());
         }
     }
 
     private void archive(EtcdBackup backup, BackupSpec spec, Archiver.Settings settings) throws InvalidSpecException {
-        BackupStatus shown = status(backup);
+        BackupStatus shown = backup.status();
         BackupStatus next;
         try {
-            if (!continuous.isRunning(backup, clock.instant())) {
-                refuseSharedPath(backup, spec);
-                continuous.start(backup, spec, settings, clock.instant());
-            }
-            next = continuous.status(backup, spec, shown);
+            continuous.keepRunning(backup, spec, settings, clock.instant());
+            next = continuous.status(backup, spec);
         } catch (IOException e) {
-            next = shown.archiving(
-                    new Archiver.State(null, 0, 0, 0, 0, Transfer.describe(e)),
-                    spec.location().path(spec.location().key()),
-                    backup.getMetadata().getGeneration());
+            next = backup.status()
+                    .archiving(
+                            new Archiver.State(null, 0, 0, 0, 0, Transfer.describe(e)),
+                            spec.location().path(spec.location().key()),
+                            backup.getMetadata().getGeneration());
         }
         write(backup, next);
         String reason = next.reason();
         if (reason != null && !reason.equals(shown.reason())) {
             events.warning(backup, "BackupFailed", reason);
+        }
+        boolean sameArchive = Objects.equals(shown.ownedPath(), next.ownedPath());
+        if (sameArchive && shown.timeline() != null && !shown.timeline().equals(next.timeline())) {
+            events.warning(
+                    backup,
+                    "NewTimeline",
+                    "The archive continues in timeline " + next.timeline() + "; the operator's log says why");
         }
         if (reason != null || (next.succeeded() && !next.equals(shown))) {
             metrics.counted(backup, next.succeeded());
@@ -155,50 +159,17 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     }
 
     private Optional<Duration> untilDue(EtcdBackup backup, BackupSpec spec) {
-        return spec.due(status(backup), backup.getMetadata().getGeneration())
+        return spec.due(backup.status(), backup.getMetadata().getGeneration())
                 .map(due -> Duration.between(clock.instant(), due))
                 .map(delay -> delay.isNegative() ? Duration.ZERO : delay);
     }
 
-    /** Two periodic backups with one path would delete each other's files. The older one keeps the path. */
-    private void refuseSharedPath(EtcdBackup backup, BackupSpec spec) throws InvalidSpecException {
-        if (!spec.periodic()) {
-            return;
-        }
-        String namespace = backup.getMetadata().getNamespace();
-        var all = kubernetes.resources(EtcdBackup.class);
-        List<EtcdBackup> others = (scope.clusterWide() ? all.inAnyNamespace() : all.inNamespace(namespace))
-                .list()
-                .getItems();
-        for (EtcdBackup other : others) {
-            if (AGE.compare(other, backup) < 0
-                    && series(other).equals(spec.location().identity(namespace))) {
-                throw new InvalidSpecException(
-                        spec.location().type().field() + ".path",
-                        "is also used by the periodic EtcdBackup "
-                                + other.getMetadata().getNamespace() + "/"
-                                + other.getMetadata().getName());
-            }
-        }
-    }
-
-    private static List<String> series(EtcdBackup backup) {
-        try {
-            BackupSpec spec = BackupSpec.parse(backup.getSpec());
-            return spec.periodic()
-                    ? spec.location().identity(backup.getMetadata().getNamespace())
-                    : List.of();
-        } catch (InvalidSpecException e) {
-            return List.of();
-        }
-    }
-
-    private void attempt(EtcdBackup backup, BackupSpec spec) {
+    private void attempt(EtcdBackup backup, BackupSpec spec) throws InvalidSpecException {
         Instant started = clock.instant();
         long nanos = System.nanoTime();
         try {
             BackupRun.Saved saved = save(backup, spec, started);
-            write(backup, status(backup).saved(saved, clock.instant()));
+            write(backup, backup.status().saved(saved, clock.instant()));
             events.normal(backup, "BackupSucceeded", "Saved and verified " + saved.path());
             if (saved.warning() != null) {
                 events.warning(backup, "RetentionFailed", saved.warning());
@@ -209,35 +180,34 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             // An operator that is stopping leaves the attempt to its successor.
             if (AbsentException.mayStillAppear(e, backup, started)
                     || Thread.currentThread().isInterrupted()) {
-                write(backup, status(backup).progress(BackupStatus.PENDING, Transfer.describe(e)));
+                write(backup, backup.status().progress(BackupStatus.PENDING, Transfer.describe(e)));
                 return;
             }
             fail(backup, "BackupFailed", Transfer.describe(e), started);
         }
-        metrics.attempted(backup, status(backup).succeeded(), (System.nanoTime() - nanos) / 1e9);
+        metrics.attempted(backup, backup.status().succeeded(), (System.nanoTime() - nanos) / 1e9);
     }
 
-    private BackupRun.Saved save(EtcdBackup backup, BackupSpec spec, Instant started) throws IOException {
+    private BackupRun.Saved save(EtcdBackup backup, BackupSpec spec, Instant started)
+            throws IOException, InvalidSpecException {
         String namespace = backup.getMetadata().getNamespace();
         Transfer transfer = new Transfer(
-                spec.timeout(), text -> write(backup, status(backup).progress(BackupStatus.RUNNING, text)));
+                spec.timeout(), text -> write(backup, backup.status().progress(BackupStatus.RUNNING, text)));
         Path file = work.newFile();
         try (BackupStore store = stores.open(spec.location(), namespace);
                 EtcdConnection etcd = BackupRun.connect(kubernetes, namespace, spec)) {
-            write(backup, status(backup).started(backup.getMetadata().getGeneration(), started));
-            return new BackupRun(spec, store, transfer).run(etcd.client(), file, started);
+            write(backup, backup.status().started(backup.getMetadata().getGeneration(), started));
+            SnapshotSource.Taken taken = new SnapshotSource(etcd.client(), transfer).take(file);
+            paths.acquire(backup, spec);
+            return new BackupRun(spec, store, transfer).store(taken, started);
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
     private void fail(EtcdBackup backup, String event, String reason, Instant started) {
-        write(backup, status(backup).failed(reason, backup.getMetadata().getGeneration(), started));
+        write(backup, backup.status().failed(reason, backup.getMetadata().getGeneration(), started));
         events.warning(backup, event, reason);
-    }
-
-    private static BackupStatus status(EtcdBackup backup) {
-        return Objects.requireNonNullElse(backup.getStatus(), BackupStatus.EMPTY);
     }
 
     private void write(EtcdBackup backup, BackupStatus status) {

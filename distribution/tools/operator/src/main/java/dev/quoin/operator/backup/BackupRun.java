@@ -13,13 +13,12 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt: take a snapshot, verify it, store it, read it back, and only then delete the oldest. */
+/** One attempt: store a verified snapshot, read it back, and only then delete the oldest. */
 final class BackupRun {
     private final BackupSpec spec;
     private final BackupStore store;
@@ -62,13 +61,12 @@ final class BackupRun {
         }
     }
 
-    Saved run(Client client, Path file, Instant started) throws IOException {
-        SnapshotSource.Taken taken = new SnapshotSource(client, transfer).take(file);
+    Saved store(SnapshotSource.Taken taken, Instant started) throws IOException {
         Snapshot snapshot = taken.snapshot();
         BackupSeries series = new BackupSeries(spec.location().key());
         String key = spec.periodic() ? series.name(snapshot.revision(), started) : series.key();
         transfer.begin("uploading the snapshot");
-        try (InputStream content = transfer.counted(Files.newInputStream(file))) {
+        try (InputStream content = transfer.counted(Files.newInputStream(snapshot.file()))) {
             store.put(key, content, snapshot.size());
         }
         readBack(key, snapshot);

@@ -62,6 +62,10 @@ record BackupSpec(
     private static Archiver.@Nullable Settings continuous(SpecFields policy, Duration interval)
             throws InvalidSpecException {
         long retention = policy.number("retentionInSecond", 10 * SECONDS_MAX);
+        String cluster = policy.text("acceptCluster");
+        if (!cluster.matches("\\p{XDigit}{0,16}")) {
+            throw policy.invalid("acceptCluster", "must be a cluster's ID in hexadecimal");
+        }
         if (!policy.flag("continuous")) {
             if (retention > 0) {
                 throw policy.invalid("retentionInSecond", "needs continuous: true; a periodic backup takes maxBackups");
@@ -74,7 +78,8 @@ record BackupSpec(
         Archiver.Settings defaults = Archiver.Settings.DEFAULTS;
         return new Archiver.Settings(
                 interval.isZero() ? defaults.baseInterval() : interval,
-                retention == 0 ? defaults.retention() : Duration.ofSeconds(retention));
+                retention == 0 ? defaults.retention() : Duration.ofSeconds(retention),
+                cluster.isEmpty() ? 0 : Long.parseUnsignedLong(cluster, 16));
     }
 
     /** Whether it keeps several files at its path, and deletes old ones. */

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it did not
  * @param message the progress of a running attempt, or a warning
  * @param lastExecutionDate when the last attempt started
+ * @param ownedPath see {@link PathOwners}
+ * @param timeline the one that a continuous backup writes
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -27,6 +29,8 @@ public record BackupStatus(
         @Nullable String message,
         @Nullable Long observedGeneration,
         @Nullable String lastExecutionDate,
+        @Nullable String ownedPath,
+        @Nullable Integer timeline,
         @Nullable String etcdVersion,
         @Nullable Long etcdRevision,
         @Nullable String lastSuccessDate,
@@ -40,7 +44,7 @@ public record BackupStatus(
     static final String FAILED = "Failed";
 
     static final BackupStatus EMPTY =
-            new BackupStatus(PENDING, false, null, null, null, null, null, null, null, null, null, null);
+            new BackupStatus(PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null);
 
     BackupStatus started(long generation, Instant now) {
         return attempt(RUNNING, succeeded, reason, null, generation, date(now));
@@ -54,6 +58,24 @@ public record BackupStatus(
         return attempt(FAILED, false, why, null, generation, date(started));
     }
 
+    BackupStatus owning(String identity) {
+        return new BackupStatus(
+                phase,
+                succeeded,
+                reason,
+                message,
+                observedGeneration,
+                lastExecutionDate,
+                identity,
+                identity.equals(ownedPath) ? timeline : null,
+                etcdVersion,
+                etcdRevision,
+                lastSuccessDate,
+                path,
+                size,
+                sha256);
+    }
+
     BackupStatus saved(BackupRun.Saved saved, Instant now) {
         return new BackupStatus(
                 SUCCEEDED,
@@ -62,6 +84,8 @@ public record BackupStatus(
                 saved.warning(),
                 observedGeneration,
                 lastExecutionDate,
+                ownedPath,
+                null,
                 saved.etcdVersion(),
                 saved.snapshot().revision(),
                 date(now),
@@ -81,6 +105,8 @@ public record BackupStatus(
                 failing || newest != null ? null : "taking the first base snapshot",
                 generation,
                 null,
+                ownedPath,
+                state.timeline() == 0 ? timeline : Integer.valueOf(state.timeline()),
                 null,
                 newest == null ? etcdRevision : Long.valueOf(newest.revision()),
                 newest == null ? lastSuccessDate : date(Instant.ofEpochMilli(newest.time())),
@@ -103,6 +129,8 @@ public record BackupStatus(
                 text,
                 generation,
                 started,
+                ownedPath,
+                timeline,
                 etcdVersion,
                 etcdRevision,
                 lastSuccessDate,

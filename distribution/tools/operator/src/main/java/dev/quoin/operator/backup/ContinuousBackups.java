@@ -3,7 +3,11 @@ package dev.quoin.operator.backup;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.follow.Destination;
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.storage.ArchiveFolder;
 import dev.quoin.operator.storage.Stores;
 import dev.quoin.operator.storage.WorkDirectory;
@@ -13,9 +17,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Keeps an archiver running for each continuous backup. One thread at a time for each backup. */
 final class ContinuousBackups {
@@ -30,30 +36,36 @@ final class ContinuousBackups {
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(10);
 
     private final KubernetesClient kubernetes;
+    private final Scope scope;
     private final Stores stores;
     private final WorkDirectory work;
+    private final PathOwners paths;
     private final Map<String, ContinuousRun> runs = new ConcurrentHashMap<>();
 
-    ContinuousBackups(KubernetesClient kubernetes, Stores stores, WorkDirectory work) {
+    ContinuousBackups(KubernetesClient kubernetes, Scope scope, Stores stores, WorkDirectory work, PathOwners paths) {
         this.kubernetes = kubernetes;
+        this.scope = scope;
         this.stores = stores;
         this.work = work;
+        this.paths = paths;
     }
 
-    /** Whether this generation of the backup has an archiver that need not be started again. */
-    boolean isRunning(EtcdBackup backup, Instant now) {
+    /** Starts the archiver of this generation of the backup, or starts it again if that may help. */
+    void keepRunning(EtcdBackup backup, BackupSpec spec, Archiver.Settings wanted, Instant now)
+            throws IOException, InvalidSpecException {
         ContinuousRun run = runs.get(Cache.metaNamespaceKeyFunc(backup));
-        return run != null
+        boolean current = run != null
                 && run.uid.equals(backup.getMetadata().getUid())
                 && run.generation == backup.getMetadata().getGeneration()
                 && run.failingFor(now).compareTo(RESTART) < 0;
-    }
-
-    void start(EtcdBackup backup, BackupSpec spec, Archiver.Settings settings, Instant now) throws IOException {
+        if (run != null && current && (!run.ended() || run.settings.equals(settings(backup, spec, wanted)))) {
+            return;
+        }
         stop(backup);
         if (runs.size() >= RUNS_MAX) {
             throw new IOException("this operator already runs " + RUNS_MAX + " continuous backups");
         }
+        paths.check(backup, spec);
         String namespace = backup.getMetadata().getNamespace();
         Destination destination = new Destination() {
             @Override
@@ -66,12 +78,46 @@ final class ContinuousBackups {
                 return work.newFile();
             }
         };
+        Archiver.Settings settings = settings(backup, spec, wanted);
         EtcdConnection etcd = BackupRun.connect(kubernetes, namespace, spec);
+        try {
+            paths.acquire(backup, spec);
+        } catch (InvalidSpecException | RuntimeException e) {
+            etcd.close();
+            throw e;
+        }
         runs.put(Cache.metaNamespaceKeyFunc(backup), new ContinuousRun(backup, etcd, destination, settings, now));
     }
 
+    /** A restore gives an EtcdCluster a new ID, under which it continues its archive. */
+    private Archiver.Settings settings(EtcdBackup backup, BackupSpec spec, Archiver.Settings wanted)
+            throws IOException {
+        String archived;
+        try (ArchiveStore store = new ArchiveFolder(
+                stores.open(spec.location(), backup.getMetadata().getNamespace()), spec.location())) {
+            archived = Manifest.read(store).map(it -> it.current().clusterId()).orElse("");
+        }
+        long accepted = wanted.acceptedCluster();
+        if (accepted == 0 || Long.toHexString(accepted).equals(archived)) {
+            accepted = successor(scope.list(kubernetes, EtcdCluster.class), archived);
+        }
+        return new Archiver.Settings(wanted.baseInterval(), wanted.retention(), accepted);
+    }
+
+    /** The current ID of the EtcdCluster that has had the given one, or 0. */
+    static long successor(List<EtcdCluster> clusters, String id) {
+        return clusters.stream()
+                .flatMap(cluster -> Stream.ofNullable(cluster.getStatus()))
+                .flatMap(status -> Stream.ofNullable(status.clusterIDs()))
+                .filter(ids -> ids.contains(id))
+                .map(ids -> Long.parseUnsignedLong(ids.get(ids.size() - 1), 16))
+                .findFirst()
+                .orElse(0L);
+    }
+
     /** The status that a running backup should have. */
-    BackupStatus status(EtcdBackup backup, BackupSpec spec, BackupStatus shown) {
+    BackupStatus status(EtcdBackup backup, BackupSpec spec) {
+        BackupStatus shown = backup.status();
         ContinuousRun run = Objects.requireNonNull(runs.get(Cache.metaNamespaceKeyFunc(backup)));
         Archiver.State state = run.state();
         BackupStatus next =
@@ -86,7 +132,8 @@ final class ContinuousBackups {
         boolean recent = before != null
                 && after != null
                 && Instant.parse(after).isBefore(Instant.parse(before).plus(STATUS_INTERVAL));
-        return recent && sameGeneration && shown.succeeded() && next.succeeded() ? shown : next;
+        boolean sameTimeline = Objects.equals(shown.timeline(), next.timeline());
+        return recent && sameGeneration && sameTimeline && shown.succeeded() && next.succeeded() ? shown : next;
     }
 
     void stop(EtcdBackup backup) {

@@ -20,6 +20,7 @@ final class ContinuousRun implements AutoCloseable {
 
     final String uid;
     final long generation;
+    final Archiver.Settings settings;
     private Instant lastWell;
     private final EtcdConnection etcd;
     private final Archiver archiver;
@@ -31,6 +32,7 @@ final class ContinuousRun implements AutoCloseable {
         String name = Cache.metaNamespaceKeyFunc(backup);
         this.uid = backup.getMetadata().getUid();
         this.generation = backup.getMetadata().getGeneration();
+        this.settings = settings;
         this.lastWell = now;
         this.etcd = etcd;
         archiver = new Archiver(
@@ -51,8 +53,15 @@ final class ContinuousRun implements AutoCloseable {
         try (etcd) {
             archiver.run();
         } catch (IOException | InterruptedException | RuntimeException e) {
-            failure = Transfer.describe(e);
+            failure = Transfer.describe(e)
+                    .replace(
+                            "run 'quoin archive run' with --accept-cluster=",
+                            "set spec.backupPolicy.acceptCluster to ");
         }
+    }
+
+    boolean ended() {
+        return !failure.isEmpty();
     }
 
     /** With the reason as its problem if the archiver has ended. */

@@ -1,10 +1,7 @@
 package dev.quoin.operator.restore;
 
-import dev.quoin.archiver.replay.Restorer;
-import dev.quoin.archiver.replay.Scratch;
 import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.Manifest;
-import dev.quoin.archiver.store.Steps;
 import dev.quoin.operator.storage.ArchiveFolder;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.BackupStore;
@@ -18,12 +15,10 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,17 +26,22 @@ import org.jspecify.annotations.Nullable;
 record BackupFetch(Stores stores, WorkDirectory work) {
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
-    /** A verified snapshot, and the index of its last entry if it was exported. */
-    record Fetched(Snapshot snapshot, @Nullable Long index) {}
+    /** A verified snapshot, and the index and timeline of its last entry if it was exported. */
+    record Fetched(
+            Snapshot snapshot,
+            @Nullable Long index,
+            @Nullable Integer timeline) {}
 
     /** The caller deletes the file. */
-    Fetched fetch(Location location, @Nullable Target point, String namespace, Consumer<String> progress)
+    Fetched fetch(RestoreSpec spec, String namespace, Consumer<String> progress, Consumer<String> warnings)
             throws IOException {
+        Location location = spec.location();
+        Target point = spec.point();
         Transfer transfer = new Transfer(TIMEOUT, progress);
         Path file = work.newFile();
         boolean verified = false;
         try (BackupStore store = stores.open(location, namespace)) {
-            Long index = null;
+            ArchiveExport.Entry last = null;
             if (point == null) {
                 transfer.begin("downloading the backup");
                 try (InputStream content = transfer.counted(open(store, location));
@@ -49,11 +49,17 @@ record BackupFetch(Stores stores, WorkDirectory work) {
                     content.transferTo(out);
                 }
             } else {
-                index = export(new ArchiveFolder(store, location), point, file, transfer);
+                // One at a time: each may take half of the heap.
+                synchronized (this) {
+                    last = new ArchiveExport(transfer, warnings)
+                            .write(new ArchiveFolder(store, location), point, work.path(), file);
+                }
             }
             Snapshot snapshot = Snapshot.verify(file, transfer);
             verified = true;
-            return new Fetched(snapshot, index);
+            return last == null
+                    ? new Fetched(snapshot, null, null)
+                    : new Fetched(snapshot, last.index(), last.timeline());
         } catch (KubernetesClientException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -61,22 +67,6 @@ record BackupFetch(Stores stores, WorkDirectory work) {
         } finally {
             if (!verified) {
                 Files.deleteIfExists(file);
-            }
-        }
-    }
-
-    private long export(ArchiveFolder folder, Target point, Path file, Transfer transfer) throws IOException {
-        Steps steps = (name, total) -> done -> {
-            try {
-                transfer.begin(name.toLowerCase(Locale.ROOT) + (total > 0 ? " (" + done * 100 / total + " %)" : ""));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e.getMessage(), e);
-            }
-        };
-        // One at a time: each may take half of the heap.
-        synchronized (this) {
-            try (Scratch scratch = new Scratch(work.path())) {
-                return new Restorer(folder, scratch, steps).export(point, file).index();
             }
         }
     }

@@ -1,6 +1,5 @@
 package dev.quoin.operator.restore;
 
-import dev.quoin.archiver.replay.Target;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.MemberPods;
 import dev.quoin.operator.cluster.PodProblems;
@@ -13,7 +12,6 @@ import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -23,6 +21,7 @@ import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,6 +45,7 @@ final class RestoreRun {
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(30);
     private static final int MESSAGE_CHARS_MAX = 1024;
+    private static final int WARNINGS_MAX = 8;
 
     private final Services services;
     private final KubernetesClient kubernetes;
@@ -126,8 +126,14 @@ final class RestoreRun {
         requireClaimable(target);
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
+        List<String> warnings = new ArrayList<>();
         BackupFetch.Fetched fetched = services.backups()
-                .fetch(spec.location(), spec.point(), namespace, text -> write(RestoreStatus.VERIFYING, text));
+                .fetch(spec, namespace, text -> write(RestoreStatus.VERIFYING, text), warning -> {
+                    if (warnings.size() < WARNINGS_MAX) {
+                        warnings.add(warning);
+                        services.events().warning(restore, "BackupWarning", warning);
+                    }
+                });
         Snapshot snapshot = fetched.snapshot();
         // Clients may have seen the revisions of an earlier restore of the same backup.
         long revision = Math.max(snapshot.revision(), target.restoredRevision()) + spec.revisionBump();
@@ -149,7 +155,9 @@ final class RestoreRun {
                 snapshot.sha256(),
                 snapshot.revision(),
                 revision,
-                fetched.index());
+                fetched.index(),
+                fetched.timeline(),
+                warnings.isEmpty() ? null : warnings);
     }
 
     static void refuseNewerFormat(String storage, String cluster) throws IOException {
@@ -240,6 +248,8 @@ final class RestoreRun {
         // All that can fail comes before the first deletion.
         Pod wanted = prepare(planned, target.cluster(), RestoreStatus.RESTORING);
         publish(SeedPod.secret(restore, planned, offer(planned, RestoreStatus.RESTORING)));
+        MemberPods template = new MemberPods(target.cluster(), specOf(target.cluster()));
+        String problem = pod == null ? "" : PodProblems.describe(pod).orElse("");
         if (pod == null) {
             target.recordPreviousClaims();
             List<String> retained = target.removeMembersExcept(List.of(planned.member()));
@@ -247,15 +257,15 @@ final class RestoreRun {
                 services.events()
                         .normal(restore, "VolumesRetained", "Kept the old claims " + String.join(", ", retained));
             }
-            new MemberPods(target.cluster(), specOf(target.cluster()))
-                    .claim(planned.member())
-                    .ifPresent(this::createIfAbsent);
+            if (!target.ensureClaim(template, planned.member())) {
+                write(RestoreStatus.RESTORING, "waiting for the deletion of claim " + planned.member());
+                return Optional.of(POLL);
+            }
             kubernetes.resource(wanted).create();
             services.events().normal(target.cluster(), "Restoring", "Replaced all members by " + planned.member());
-        } else if (SeedPod.ended(pod)) {
+        } else if (SeedPod.ended(pod) || (!problem.isEmpty() && template.outdated(pod))) {
             kubernetes.resource(pod).delete();
         }
-        String problem = pod == null ? "" : PodProblems.describe(pod).orElse("");
         write(
                 RestoreStatus.RESTORING,
                 "waiting for pod " + planned.member() + (problem.isEmpty() ? "" : ": " + problem));
@@ -277,11 +287,9 @@ final class RestoreRun {
         if (ticket.isPresent()) {
             return ticket.get();
         }
-        RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
-        Long index = planned.backupIndex();
-        Target point = index == null ? null : new Target(Target.Kind.INDEX, index);
+        RestoreSpec spec = RestoreSpec.parse(restore.getSpec()).at(planned);
         Snapshot snapshot = services.backups()
-                .fetch(spec.location(), point, namespace, text -> write(phase, text))
+                .fetch(spec, namespace, text -> write(phase, text), warning -> {})
                 .snapshot();
         try {
             if (!snapshot.sha256().equals(planned.sha256())) {
@@ -305,12 +313,6 @@ final class RestoreRun {
         kubernetes.resource(secret).create();
     }
 
-    private void createIfAbsent(HasMetadata object) {
-        if (kubernetes.resource(object).get() == null) {
-            kubernetes.resource(object).create();
-        }
-    }
-
     private static ClusterSpec specOf(EtcdCluster cluster) throws IOException {
         try {
             return ClusterSpec.parse(cluster.getSpec());
@@ -330,8 +332,10 @@ final class RestoreRun {
                     .delete();
         }
         String phase = failure == null ? RestoreStatus.SUCCEEDED : RestoreStatus.FAILED;
+        List<String> warnings = plan == null ? null : plan.warnings();
+        String message = failure == null && warnings != null ? "warning: " + String.join("; ", warnings) : null;
         Statuses.write(
-                kubernetes, restore, new RestoreStatus(phase, failure == null, failure, null, generation(), plan));
+                kubernetes, restore, new RestoreStatus(phase, failure == null, failure, message, generation(), plan));
         services.results().add(1, "result", failure == null ? "succeeded" : "failed");
         if (failure == null) {
             long revision = Objects.requireNonNull(plan).newRevision();

@@ -7,6 +7,7 @@ import dev.quoin.operator.runtime.SpecFields;
 import dev.quoin.operator.storage.Location;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,16 @@ record RestoreSpec(
     static RestoreSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
         SpecFields spec = SpecFields.of(json);
         long bump = spec.number("revisionBump", BUMP_MAX);
+        int timeline = (int) spec.number("timeline", Integer.MAX_VALUE);
+        Target point = point(spec);
+        if (point == null && timeline != 0) {
+            throw spec.invalid("timeline", "needs revision or time; time: latest is the end of the timeline");
+        }
         return new RestoreSpec(
-                cluster(json), Location.parse(spec, "backupStorageType"), bump == 0 ? DEFAULT_BUMP : bump, point(spec));
+                cluster(json),
+                Location.parse(spec, "backupStorageType"),
+                bump == 0 ? DEFAULT_BUMP : bump,
+                point == null ? null : point.in(timeline));
     }
 
     private static @Nullable Target point(SpecFields spec) throws InvalidSpecException {
@@ -47,6 +56,14 @@ record RestoreSpec(
         } catch (DateTimeParseException | ArithmeticException e) {
             throw spec.invalid("time", "must be latest, or a time such as 2026-03-01T14:01:59Z");
         }
+    }
+
+    /** The same backup, at exactly the entry that was verified. */
+    RestoreSpec at(RestoreStatus.Plan plan) {
+        Long index = plan.backupIndex();
+        int timeline = Objects.requireNonNullElse(plan.backupTimeline(), 0);
+        return new RestoreSpec(
+                cluster, location, revisionBump, index == null ? null : new Target(Target.Kind.INDEX, index, timeline));
     }
 
     static String cluster(@Nullable JsonNode json) throws InvalidSpecException {

@@ -2,6 +2,7 @@ package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param phase null if coreos's operator wrote the status
  * @param reason why the restore failed
- * @param message what it is doing or waiting for
+ * @param message what it is doing or waiting for; once it has succeeded, the plan's warnings
  * @param plan set once the backup is verified
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -37,6 +38,8 @@ public record RestoreStatus(
      *
      * @param member the name of the new cluster's first member
      * @param backupIndex the last entry of a continuous backup that is restored
+     * @param backupTimeline the timeline of that entry
+     * @param warnings why the restored state may not be the one that the spec asks for
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -47,7 +50,9 @@ public record RestoreStatus(
             String sha256,
             long backupRevision,
             long newRevision,
-            @Nullable Long backupIndex) {}
+            @Nullable Long backupIndex,
+            @Nullable Integer backupTimeline,
+            @Nullable List<String> warnings) {}
 
     /** A failed restore runs again only after an edit: days later it would replace a healthy cluster. */
     boolean finished(long generation) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.Labels;
+import dev.quoin.operator.cluster.MemberPods;
 import dev.quoin.operator.model.EtcdCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -96,6 +97,27 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
         Labels.of(cluster).forEach(metadata.putObject("labels").putNull(Labels.RETAINED_FROM)::put);
         find(PersistentVolumeClaim.class, member).ifPresent(claim -> patch(claim, metadata));
         find(Pod.class, member).ifPresent(pod -> patch(pod, metadata));
+    }
+
+    /**
+     * Gives the first member a claim, if the spec asks for one. An earlier attempt's claim is used again, unless it is outdated
+     * and has no volume. Returns false until that one is gone.
+     */
+    boolean ensureClaim(MemberPods template, String member) {
+        Optional<PersistentVolumeClaim> existing = find(PersistentVolumeClaim.class, member);
+        if (existing.isEmpty()) {
+            template.claim(member).ifPresent(claim -> kubernetes.resource(claim).create());
+            return true;
+        }
+        PersistentVolumeClaim claim = existing.get();
+        if (template.outdated(claim)) {
+            if (claim.getSpec().getVolumeName() == null) {
+                kubernetes.resource(claim).delete();
+                return false;
+            }
+            new ClusterObjects(kubernetes, cluster).annotate(claim, template.annotations());
+        }
+        return !claim.isMarkedForDeletion();
     }
 
     private <T extends HasMetadata> Optional<T> find(Class<T> type, String name) {

@@ -2,6 +2,8 @@ package dev.quoin.operator.runtime;
 
 import dev.quoin.operator.model.EtcdCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -19,5 +21,13 @@ public record Scope(String namespace, String podName, boolean clusterWide) {
         Map<String, String> annotations = resource.getMetadata().getAnnotations();
         boolean annotated = annotations != null && CLUSTER_WIDE.equals(annotations.get(ANNOTATION));
         return annotated == clusterWide;
+    }
+
+    /** All resources of a type that this operator can see, whether it manages them or not. */
+    public <R extends HasMetadata> List<R> list(KubernetesClient kubernetes, Class<R> type) {
+        var all = kubernetes.resources(type);
+        return (clusterWide ? all.inAnyNamespace() : all.inNamespace(namespace))
+                .list()
+                .getItems();
     }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups of real etcd servers into a mock of S3. Each pass is that of a newly started operator. */
 final class BackupReconcilerTest {
@@ -166,16 +167,49 @@ final class BackupReconcilerTest {
         assertThat(API.events()).last().asString().startsWith("RetentionFailed: failed to delete old backups");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstToWriteToAPathKeepsIt(boolean byEarlierRelease) {
+        create("older", "{backupIntervalInSecond: 60, maxBackups: 1}");
+        API.apply("EtcdBackup", "older", "spec: {s3: {path: backups/elsewhere}}");
+        create("writer", HOURLY);
+        reconcile("older");
+        reconcile("writer");
+        if (byEarlierRelease) {
+            API.apply("EtcdBackup", "older", "status: {ownedPath: null}");
+            API.apply("EtcdBackup", "writer", "status: {ownedPath: null}");
+        }
+        List<String> files = List.copyOf(S3.objects.keySet());
+
+        now = now.plus(Duration.ofHours(1));
+        API.apply("EtcdBackup", "older", "spec: {s3: {path: backups/etcd/db}}");
+        reconcile("older");
+        assertThat(status("older").path("Reason").asText())
+                .isEqualTo("spec.s3.path: is also used by the periodic EtcdBackup team/writer");
+        assertThat(S3.objects).containsOnlyKeys(files);
+        reconcile("writer");
+        assertThat(status("writer").path("path").asText()).endsWith("04:04:05");
+
+        API.remove("etcdbackups/writer");
+        now = now.plusSeconds(60);
+        reconcile("older");
+        assertThat(status("older").path("path").asText()).isEqualTo("backups/etcd/db_v3_2030-01-02-04:05:05");
+    }
+
     @Test
-    void secondPeriodicBackupOfOnePathIsRefused() {
-        create("first", HOURLY);
-        create("second", "{backupIntervalInSecond: 60, maxBackups: 1}");
-        reconcile("second");
-        assertThat(status("second").path("Reason").asText())
-                .isEqualTo("spec.s3.path: is also used by the periodic EtcdBackup team/first");
-        assertThat(S3.objects).isEmpty();
-        reconcile("first");
+    void aPathIsNotKeptByABackupThatNeverWroteNorLostByAnInvalidSpec() {
+        create("older", HOURLY);
+        API.apply("EtcdBackup", "older", "spec: {s3: {awsSecret: absent}}");
+        create("writer", HOURLY);
+        reconcile("older");
+        reconcile("writer");
         assertThat(S3.objects).hasSize(1);
+
+        API.apply("EtcdBackup", "writer", "spec: {etcdEndpoints: []}");
+        API.apply("EtcdBackup", "older", "spec: {s3: {awsSecret: store}}");
+        reconcile("writer");
+        reconcile("older");
+        assertThat(status("older").path("Reason").asText()).endsWith("team/writer");
     }
 
     @Test

@@ -1,12 +1,16 @@
 package dev.quoin.operator.restore;
 
 import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.client.Keys;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
@@ -20,39 +24,87 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores from an archive of format 1 whose base is the fixture's snapshot, at revision 2, and whose log writes revisions 3 to 5. */
 final class PointInTimeRestoreTest extends RestoreFixture {
+    private Path folder;
 
     @BeforeEach
     void writeArchive() throws IOException {
-        Path folder = Files.createDirectories(directory.resolve(NAMESPACE).resolve("archive"));
-        ArchiveFile base = Snapshots.describe(shared.resolve("db"), 2_000, "");
+        folder = Files.createDirectories(directory.resolve(NAMESPACE).resolve("archive"));
+        Files.writeString(
+                folder.resolve(Manifest.NAME),
+                "{\"format\":1,\"clusterId\":\"7\",\"index\":" + writeTimeline(1) + ",\"completeUntil\":5000}");
+    }
+
+    /** Its keys have the timeline's number in their names. Returns its last index. */
+    private long writeTimeline(int number) throws IOException {
+        ArchiveFile base = Snapshots.describe(shared.resolve("db"), 2_000, "").storedIn(number, 0);
         Files.write(folder.resolve(base.name()), snapshot);
         LogBatch.Builder batch = LogBatch.newBuilder()
                 .setLast(LogPoint.newBuilder().setIndex(base.last() + 3))
                 .setRevision(5);
         for (int revision = 3; revision <= 5; revision++) {
-            PutRequest put =
-                    PutRequest.newBuilder().setKey(Keys.of("k" + revision)).build();
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(Keys.of("timeline" + number + "/" + revision))
+                    .build();
             batch.addEntries(LogEntry.newBuilder()
                     .setTime(revision * 1_000L)
                     .setData(
                             InternalRaftRequest.newBuilder().setPut(put).build().toByteString()));
         }
-        ArchiveFile segment = new ArchiveFile(ArchiveFile.Kind.LOG, base.last() + 1, base.last() + 3, 5, 5_000, "");
+        ArchiveFile segment =
+                new ArchiveFile(ArchiveFile.Kind.LOG, base.last() + 1, base.last() + 3, 5, 5_000, 0, number, "");
         Files.write(
                 folder.resolve(segment.name()),
                 Segments.encode(LogSegment.newBuilder()
                         .setClusterId(7)
                         .addBatches(batch)
                         .build()));
+        return segment.last();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void asksForTheTimelineOfAPointThatIsInTwoAndKeepsToItAfterARestart(int timeline) throws IOException {
+        writeTimeline(2);
+        API.apply("EtcdRestore", "r", "spec: {volume: {path: archive}, revision: 4}");
+        reconcile("r");
+        assertFailedWithoutChange(
+                "r", "revision 4 is in the timelines 1, 2; choose one with spec.timeline (1: from revision 2 at ");
+
+        API.apply("EtcdRestore", "r", "spec: {timeline: " + timeline + "}");
+        reconcile("r");
+        restartOperator();
+        runToEnd("r");
+        assertThat(status("r").at("/plan/backupTimeline").asInt()).isEqualTo(timeline);
+        assertThat(directory.resolve(seed("r") + "/data/member/db"))
+                .content(ISO_8859_1)
+                .contains("timeline" + timeline + "/4");
+    }
+
+    @Test
+    void showsItsWarningsInTheStatusAndOnceAsEvents() throws IOException {
+        Timeline timeline = new Timeline(1, "", "7", writeTimeline(1), 0, 0, null, 5_000, null);
         Files.writeString(
                 folder.resolve(Manifest.NAME),
-                "{\"format\":1,\"clusterId\":\"7\",\"index\":" + segment.last() + ",\"completeUntil\":5000}");
+                new Gson().toJson(Manifest.of("", timeline).withClockErrors(List.of(new ClockError(0, 0, 90_000)))));
+        API.apply("EtcdRestore", "r", "spec: {volume: {path: archive}, time: '1970-01-01T00:00:04Z'}");
+        reconcile("r");
+        restartOperator();
+        runToEnd("r");
+
+        String warning = status("r").at("/plan/warnings/0").asText();
+        assertThat(warning).contains("a clock was wrong", "90 seconds");
+        assertThat(status("r").path("phase").asText()).isEqualTo("Succeeded");
+        assertThat(status("r").path("message").asText()).isEqualTo("warning: " + warning);
+        assertThat(API.events()).containsOnlyOnce("BackupWarning: " + warning);
     }
 
     @ParameterizedTest
@@ -79,6 +131,8 @@ final class PointInTimeRestoreTest extends RestoreFixture {
             value = {
                 "revision: 6 | the last point that can be restored before it is revision 5",
                 "revision: 0 | set spec.revision or spec.time",
+                "timeline: 1 | spec.timeline: needs revision or time",
+                "time: latest, timeline: 2 | spec.timeline can be 1",
                 "time: noon | spec.time",
                 "time: latest, revision: 3 | cannot be given together"
             })

@@ -221,6 +221,21 @@ final class RestoreReconcilerTest extends RestoreFixture {
         assertRestored("r");
     }
 
+    @ParameterizedTest
+    @CsvSource({"null, 2Gi", "volume, 1Gi"})
+    void correctedSpecReachesAFirstMemberThatCannotStart(String volume, String storage) throws IOException {
+        startSeed("r");
+        API.apply("PersistentVolumeClaim", seed("r"), "spec: {volumeName: " + volume + "}");
+        API.apply("Pod", seed("r"), "status: {containerStatuses: [{name: etcd, state: {waiting: {reason: Err}}}]}");
+        API.apply("EtcdCluster", "c", """
+                spec: {repository: right, pod: {persistentVolumeClaimSpec: {resources: {requests: {storage: 2Gi}}}}}""");
+        runToEnd("r");
+        assertRestored("r");
+        assertThat(API.get("pods/" + seed("r")).at("/spec/containers/0/image").asText())
+                .isEqualTo("right:v3.4.23");
+        assertThat(API.get("persistentvolumeclaims/" + seed("r")).toString()).contains("right:v3.4.23", storage);
+    }
+
     @Test
     void removingTheAnnotationCancels() throws IOException {
         reconcile("r");
