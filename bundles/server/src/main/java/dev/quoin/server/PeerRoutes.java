@@ -9,7 +9,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Registers the handlers of the peer port. They stay registered, and answer 503, while the member is stopped. */
@@ -26,24 +25,11 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         })
 public final class PeerRoutes implements HttpHandler {
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable MemberComponent member;
 
     @Activate
     public PeerRoutes() {}
-
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
-    void bindMember(MemberComponent bound) {
-        member = bound;
-    }
-
-    void unbindMember(MemberComponent unbound) {
-        if (member == unbound) {
-            member = null;
-        }
-    }
 
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {

@@ -63,10 +63,7 @@ final class HashKvHandler {
             String body = "{\"header\":{\"revision\":" + hash.currentRevision() + "},\"hash\":"
                     + Integer.toUnsignedString(hash.hash()) + ",\"compact_revision\":" + hash.compactRevision()
                     + (level.atLeast(CompatibilityLevel.V3_6) ? ",\"hash_revision\":" + hash.hashRevision() : "") + "}";
-            responder.respond(
-                    200,
-                    Map.of("Content-Type", Responses.JSON, Responses.CLUSTER_ID, clusterId),
-                    body.getBytes(StandardCharsets.UTF_8));
+            Responses.ok(responder, Responses.JSON, clusterId, body);
         } catch (CompactedException e) {
             Responses.refuse(responder, 400, Map.of(), "mvcc: required revision has been compacted");
         } catch (FutureRevisionException e) {

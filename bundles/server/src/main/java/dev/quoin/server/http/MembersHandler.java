@@ -84,8 +84,7 @@ final class MembersHandler {
     }
 
     private void answer(HttpResponder responder, List<ClusterMember> members) {
-        byte[] body = (MembershipJson.members(members) + "\n").getBytes(StandardCharsets.UTF_8);
-        responder.respond(200, Map.of("Content-Type", Responses.JSON, Responses.CLUSTER_ID, clusterId), body);
+        Responses.ok(responder, Responses.JSON, clusterId, MembershipJson.members(members) + "\n");
     }
 
     /** A decimal number of 64 bits without a sign, as Go reads it. */

@@ -11,7 +11,6 @@ import dev.quoin.server.request.Promotions;
 import dev.quoin.server.request.ReadIndexes;
 import dev.quoin.server.request.Renewals;
 import dev.quoin.server.request.Workers;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -75,10 +74,7 @@ public final class PeerHandlers {
         String cluster = MemberIds.hex(clusterId);
         reads.whenLinearizable(failure -> {
             if (failure == null) {
-                responder.respond(
-                        200,
-                        Map.of("Content-Type", "text/plain", Responses.CLUSTER_ID, cluster),
-                        Boolean.toString(membership.downgrading()).getBytes(StandardCharsets.UTF_8));
+                Responses.ok(responder, "text/plain", cluster, Boolean.toString(membership.downgrading()));
             } else {
                 Responses.refuse(
                         responder,

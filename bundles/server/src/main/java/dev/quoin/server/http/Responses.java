@@ -34,6 +34,12 @@ public final class Responses {
         refuse(responder, 404, Map.of(), "404 page not found");
     }
 
+    /** Answers 200 to another member, with the cluster ID that it checks. */
+    static void ok(HttpResponder responder, String contentType, String clusterId, String body) {
+        responder.respond(
+                200, Map.of("Content-Type", contentType, CLUSTER_ID, clusterId), body.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Answers an error as Go's {@code http.Error} does: one line of plain text, with {@code nosniff}. */
     static void refuse(HttpResponder responder, int status, Map<String, String> more, String text) {
         Map<String, String> headers = new HashMap<>(more);
