@@ -7,17 +7,17 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;
 import com.google.gson.annotations.SerializedName;
-import com.google.gson.stream.JsonWriter;
 import dev.quoin.api.raft.ConfState;
-import dev.quoin.gocompat.json.GoJson;
+import dev.quoin.gocompat.json.JsonOutput;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,20 +31,10 @@ public final class MembershipJson {
 
     private MembershipJson() {}
 
-    /** Writes one JSON value. */
-    @FunctionalInterface
-    private interface Body {
-        void write(JsonWriter json) throws IOException;
-    }
-
     /** The downgrade record of the {@code cluster} bucket: {@code {"target-version":…,"enabled":…}}. */
     static String downgrade(String target, boolean enabled) {
-        return render(json -> json.beginObject()
-                .name("target-version")
-                .value(target)
-                .name("enabled")
-                .value(enabled)
-                .endObject());
+        return object(
+                json -> json.field("target-version", target).name("enabled").literal(Boolean.toString(enabled)));
     }
 
     /** The target version in what {@link #downgrade} wrote; the empty string if no downgrade is enabled. */
@@ -70,66 +60,45 @@ public final class MembershipJson {
 
     /** A whole member: {@code {"id":…,"peerURLs":[…],"isLearner"?,"name"?,"clientURLs"?}}. */
     public static String member(ClusterMember member) {
-        return render(json -> {
-            json.beginObject();
-            writeMember(json, member);
-            json.endObject();
+        return object(json -> {
+            json.field("id", member.id());
+            writeRaftAttributes(json, member);
+            writeAttributes(json, member.name(), member.clientUrls());
         });
     }
 
     /** Members as the peer port's {@code /members} lists them. */
     public static String members(List<ClusterMember> members) {
-        return render(json -> {
-            json.beginArray();
-            for (ClusterMember member : members) {
-                json.beginObject();
-                writeMember(json, member);
-                json.endObject();
-            }
-            json.endArray();
-        });
+        return members.stream().map(MembershipJson::member).collect(Collectors.joining(",", "[", "]"));
     }
 
     /** The attributes that a configuration change sets: {@code {"peerURLs":[…],"isLearner"?}}. */
     public static String raftAttributes(ClusterMember member) {
-        return render(json -> {
-            json.beginObject();
-            writeRaftAttributes(json, member);
-            json.endObject();
-        });
+        return object(json -> writeRaftAttributes(json, member));
     }
 
     /** The attributes that the member publishes itself: {@code {"name"?,"clientURLs"?}}. */
     public static String attributes(String name, List<String> clientUrls) {
-        return render(json -> {
-            json.beginObject();
-            writeAttributes(json, name, clientUrls);
-            json.endObject();
-        });
+        return object(json -> writeAttributes(json, name, clientUrls));
     }
 
     /** The context of a configuration change that promotes a learner: {@code {"id":…,"peerURLs":null,"isPromote":true}}. */
     public static String promotion(long id) {
-        return render(json -> {
-            json.setSerializeNulls(true);
-            json.beginObject();
-            json.name("id").jsonValue(Long.toUnsignedString(id));
-            json.name("peerURLs").nullValue();
-            json.name("isPromote").value(true);
-            json.endObject();
-        });
+        return object(json -> json.field("id", id)
+                .name("peerURLs")
+                .literal("null")
+                .name("isPromote")
+                .literal("true"));
     }
 
     /** Raft's configuration as the {@code meta} bucket has it: {@code {"voters":[…],"learners"?,…,"auto_leave":…}}. */
     public static String confState(ConfState state) {
-        return render(json -> {
-            json.beginObject();
+        return object(json -> {
             writeIds(json, "voters", state.voters());
             writeIds(json, "learners", state.learners());
             writeIds(json, "voters_outgoing", state.votersOutgoing());
             writeIds(json, "learners_next", state.learnersNext());
-            json.name("auto_leave").value(state.autoLeave());
-            json.endObject();
+            json.name("auto_leave").literal(Boolean.toString(state.autoLeave()));
         });
     }
 
@@ -183,56 +152,33 @@ public final class MembershipJson {
         throw new IOException("not " + what + " in JSON: " + text);
     }
 
-    private static String render(Body body) {
-        StringWriter text = new StringWriter();
-        try (JsonWriter json = new JsonWriter(text)) {
-            body.write(json);
-        } catch (IOException e) {
-            throw new IllegalStateException("a string writer does not fail", e);
-        }
-        return GoJson.escapeHtml(text.toString());
+    private static String object(Consumer<JsonOutput> fields) {
+        JsonOutput json = new JsonOutput().begin('{');
+        fields.accept(json);
+        return new String(json.end('}').take(), StandardCharsets.UTF_8);
     }
 
-    private static void writeMember(JsonWriter json, ClusterMember member) throws IOException {
-        json.name("id").jsonValue(Long.toUnsignedString(member.id()));
-        writeRaftAttributes(json, member);
-        writeAttributes(json, member.name(), member.clientUrls());
-    }
-
-    private static void writeRaftAttributes(JsonWriter json, ClusterMember member) throws IOException {
-        json.name("peerURLs");
-        strings(json, member.peerUrls());
+    private static void writeRaftAttributes(JsonOutput json, ClusterMember member) {
+        json.field("peerURLs", member.peerUrls());
         if (member.learner()) {
-            json.name("isLearner").value(true);
+            json.name("isLearner").literal("true");
         }
     }
 
-    private static void writeAttributes(JsonWriter json, String name, List<String> clientUrls) throws IOException {
+    private static void writeAttributes(JsonOutput json, String name, List<String> clientUrls) {
         if (!name.isEmpty()) {
-            json.name("name").value(name);
+            json.field("name", name);
         }
         if (!clientUrls.isEmpty()) {
-            json.name("clientURLs");
-            strings(json, clientUrls);
+            json.field("clientURLs", clientUrls);
         }
     }
 
-    private static void writeIds(JsonWriter json, String name, List<Long> ids) throws IOException {
-        if (ids.isEmpty()) {
-            return;
+    private static void writeIds(JsonOutput json, String name, List<Long> ids) {
+        if (!ids.isEmpty()) {
+            json.name(name).begin('[');
+            ids.forEach(id -> json.literal(Long.toUnsignedString(id)));
+            json.end(']');
         }
-        json.name(name).beginArray();
-        for (long id : ids) {
-            json.jsonValue(Long.toUnsignedString(id));
-        }
-        json.endArray();
-    }
-
-    private static void strings(JsonWriter json, List<String> values) throws IOException {
-        json.beginArray();
-        for (String value : values) {
-            json.value(value);
-        }
-        json.endArray();
     }
 }
