@@ -6,22 +6,33 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A view of a bbolt file that copies each key-value record into a store while it is scanned. The key index is built in
+ * A view of a bbolt file that copies each record of one bucket into a store while it is scanned. The key index is built in
  * that same scan, so the file is read once and the store not at all. Allows a single scan, over all records.
  */
 final class CopiedRecords implements BackendSnapshot {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ImageImport.class);
+    private static final int PAIRS_PER_LOG_LINE = 500_000;
+
+    // A transaction is on the heap until it ends.
+    private static final int PAIRS_PER_TXN = 1_000;
+    private static final int BYTES_PER_TXN = 1 << 20;
+
     private final BackendSnapshot image;
     private final StateStore store;
+    private final Bucket copiedBucket;
     private boolean begun;
     private boolean ended;
     private long copied;
 
-    CopiedRecords(BackendSnapshot image, StateStore store) {
+    CopiedRecords(BackendSnapshot image, StateStore store, Bucket copiedBucket) {
         this.image = image;
         this.store = store;
+        this.copiedBucket = copiedBucket;
     }
 
     /** Number of records, all of which are in the store now. */
@@ -39,7 +50,7 @@ final class CopiedRecords implements BackendSnapshot {
 
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) throws BackendException {
-        if (bucket != Bucket.KEY || from.length > 0 || to != null || begun) {
+        if (bucket != copiedBucket || from.length > 0 || to != null || begun) {
             throw new IllegalStateException("records are copied by one walk over all of them");
         }
         begun = true;
@@ -81,12 +92,21 @@ final class CopiedRecords implements BackendSnapshot {
                 open = store.begin();
                 txn = open;
             }
-            open.append(Bucket.KEY, key, value);
+            if (copiedBucket == Bucket.KEY) {
+                open.append(copiedBucket, key, value);
+            } else {
+                open.put(copiedBucket, key, value);
+            }
             copied++;
             txnBytes += key.length + value.length;
-            if (ImageImport.endsTxn(copied, txnBytes)) {
+            if (copied % PAIRS_PER_TXN == 0 || txnBytes >= BYTES_PER_TXN) {
                 endTxn();
-                ImageImport.report(Bucket.KEY, copied);
+            }
+            if (copied % PAIRS_PER_LOG_LINE == 0) {
+                LOG.atInfo()
+                        .addKeyValue("bucket", copiedBucket.etcdName())
+                        .addKeyValue("pairs", copied)
+                        .log("importing database image");
             }
             return true;
         }

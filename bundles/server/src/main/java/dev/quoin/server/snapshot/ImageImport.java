@@ -22,9 +22,6 @@ public final class ImageImport {
     private static final Logger LOG = LoggerFactory.getLogger(ImageImport.class);
     private static final byte[] NOTE = "importing".getBytes(StandardCharsets.UTF_8);
     private static final byte[] NOTHING = {};
-    private static final int PAIRS_PER_TXN = 1_000;
-    private static final int BYTES_PER_TXN = 1 << 20;
-    private static final int PAIRS_PER_LOG_LINE = 500_000;
 
     private ImageImport() {}
 
@@ -63,7 +60,7 @@ public final class ImageImport {
                 pairs += copy(image, store, bucket);
             }
         }
-        CopiedRecords records = new CopiedRecords(image, store);
+        CopiedRecords records = new CopiedRecords(image, store, Bucket.KEY);
         T made = reader.read(records);
         end(store, pairs + records.copied());
         return made;
@@ -85,45 +82,12 @@ public final class ImageImport {
     }
 
     private static long copy(BackendSnapshot image, StateStore store, Bucket bucket) throws BackendException {
-        long pairs = 0;
-        try (BackendSnapshot.Cursor cursor = image.scan(bucket, NOTHING, null)) {
-            boolean more = cursor.next();
-            while (more) {
-                StoreTxn txn = store.begin();
-                try {
-                    long bytes = 0;
-                    do {
-                        byte[] key = cursor.key();
-                        byte[] value = cursor.value();
-                        if (bucket == Bucket.KEY) {
-                            txn.append(bucket, key, value);
-                        } else {
-                            txn.put(bucket, key, value);
-                        }
-                        pairs++;
-                        bytes += key.length + value.length;
-                        more = cursor.next();
-                    } while (more && !endsTxn(pairs, bytes));
-                } finally {
-                    txn.end();
-                }
-                report(bucket, pairs);
+        CopiedRecords records = new CopiedRecords(image, store, bucket);
+        try (BackendSnapshot.Cursor cursor = records.scan(bucket, NOTHING, null)) {
+            while (cursor.next()) {
+                // The cursor copies each record that it passes.
             }
         }
-        return pairs;
-    }
-
-    /** A transaction is on the heap until it ends. {@code pairs} counts all that were copied, {@code bytes} this transaction's. */
-    static boolean endsTxn(long pairs, long bytes) {
-        return pairs % PAIRS_PER_TXN == 0 || bytes >= BYTES_PER_TXN;
-    }
-
-    static void report(Bucket bucket, long pairs) {
-        if (pairs % PAIRS_PER_LOG_LINE == 0) {
-            LOG.atInfo()
-                    .addKeyValue("bucket", bucket.etcdName())
-                    .addKeyValue("pairs", pairs)
-                    .log("importing database image");
-        }
+        return records.copied();
     }
 }

@@ -4,21 +4,21 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreFiles;
 import dev.quoin.api.env.StoredBytes;
+import dev.quoin.api.mvcc.IndexImage;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.MemberIds;
 import java.io.IOException;
-import java.nio.channels.WritableByteChannel;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -154,7 +154,7 @@ public final class SnapshotSender implements AutoCloseable {
         StoredBytes tree = null;
         try {
             tree = trees.spool(state.tree());
-            SnapshotCargo cargo = new WithTree(cargo(state, format), tree);
+            SnapshotCargo cargo = cargo(state, format, tree);
             LOG.atInfo()
                     .addKeyValue("snapshot-index", state.point().index())
                     .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
@@ -171,36 +171,17 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
-    /** A {@link SnapshotCargo} that also deletes the tree's file when it is closed. */
-    private record WithTree(SnapshotCargo cargo, StoredBytes tree) implements SnapshotCargo {
-        @Override
-        public String mediaType() {
-            return cargo.mediaType();
-        }
-
-        @Override
-        public long size() {
-            return cargo.size();
-        }
-
-        @Override
-        public void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException {
-            cargo.writeTo(target, progress);
-        }
-
-        @Override
-        public void close() {
-            tree.discard();
-            cargo.close();
-        }
-    }
-
-    private SnapshotCargo cargo(PinnedState state, Optional<String> format) throws IOException {
+    /** The store's files and key index if the receiver has their format; else a bbolt file, which is what etcd sends. */
+    private SnapshotCargo cargo(PinnedState state, Optional<String> format, StoredBytes tree) throws IOException {
         BackendSnapshot pinned = state.pinned();
         StoreFiles files = format.isPresent() ? pinned.files() : null;
-        return files != null && files.format().equals(format.get())
-                ? new StorePayload(files, pinned, state.index())
-                : new DatabasePayload(images.prepare(pinned), pinned);
+        if (files != null && files.format().equals(format.get())) {
+            IndexImage index = state.index();
+            PinnedCargo.Content stream = (target, progress) -> StoreStream.write(files, index, target, progress);
+            return new PinnedCargo(StoreStream.MEDIA_TYPE, files.size(), stream, pinned, tree);
+        }
+        DatabaseImage image = images.prepare(pinned);
+        return new PinnedCargo(SnapshotCargo.DATABASE, image.size(), image::writeTo, pinned, tree);
     }
 
     private void failed(Message message, @Nullable Throwable why) {
