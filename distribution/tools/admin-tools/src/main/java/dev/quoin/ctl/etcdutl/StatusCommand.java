@@ -7,6 +7,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.ImageFile;
+import dev.quoin.gocompat.text.ByteSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class StatusCommand extends OfflineCommand {
             report.add("hash", "hash", "Hash", hash.getValue(), Long.toHexString(hash.getValue()))
                     .add("revision", "revision", "Revision", revision)
                     .add("total keys", "totalKey", "Keys", recent ? liveKeys.size() : pairs)
-                    .add("total size", "totalSize", "Size", size, Report.size(size));
+                    .add("total size", "totalSize", "Size", size, ByteSize.text(size));
             if (recent) {
                 report.add("version", "version", "Version", Schema.text(database, Schema.STORAGE_VERSION));
             }

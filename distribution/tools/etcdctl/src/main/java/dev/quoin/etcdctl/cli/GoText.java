@@ -83,17 +83,6 @@ public final class GoText {
                 .toList();
     }
 
-    /** A size in decimal units, such as {@code 20 kB} or {@code 2.1 GB}. */
-    public static String size(long bytes) {
-        if (bytes < 10) {
-            return bytes + " B";
-        }
-        int unit = (Long.toString(bytes).length() - 1) / 3;
-        double value = Math.floor(bytes / Math.pow(1000, unit) * 10 + 0.5) / 10;
-        return (value < 10 ? Double.toString(value) : Long.toString((long) Math.rint(value))) + " "
-                + List.of("B", "kB", "MB", "GB", "TB", "PB", "EB").get(unit);
-    }
-
     /** As {@code %v} prints a list. */
     public static String list(List<String> elements) {
         return "[" + String.join(" ", elements) + "]";

@@ -6,6 +6,7 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Terminal;
 import dev.quoin.etcdctl.cli.Utf8;
+import dev.quoin.gocompat.text.Table;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.HashMap;

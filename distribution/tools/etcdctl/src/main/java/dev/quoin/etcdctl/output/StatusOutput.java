@@ -1,6 +1,7 @@
 package dev.quoin.etcdctl.output;
 
 import dev.quoin.etcdctl.cli.GoText;
+import dev.quoin.gocompat.text.ByteSize;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,13 +26,13 @@ public record StatusOutput(Printer printer, int level) {
         if (level >= 6) {
             cells.put("storage version", status.getStorageVersion());
         }
-        cells.put("db size", GoText.size(status.getDbSize()));
+        cells.put("db size", ByteSize.text(status.getDbSize()));
         if (level >= 6) {
-            cells.put("in use", GoText.size(status.getDbSizeInUse()));
+            cells.put("in use", ByteSize.text(status.getDbSizeInUse()));
             cells.put(
                     "percentage not in use",
                     (100 - status.getDbSizeInUse() * 100 / Math.max(1, status.getDbSize())) + "%");
-            cells.put("quota", GoText.size(status.getDbSizeQuota()));
+            cells.put("quota", ByteSize.text(status.getDbSizeQuota()));
         }
         cells.put("is leader", status.getLeader() == status.getHeader().getMemberId());
         if (level >= 4) {

@@ -9,6 +9,7 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.text.ByteSize;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
@@ -130,7 +131,7 @@ final class SnapshotCommands {
             digest.putBytes(unhashed.substring(0, body).toByteArray());
             tail = unhashed.substring(body);
             session.terminal.progress(
-                    GoText.size(out.position()), out.position(), out.position() + piece.getRemainingBytes());
+                    ByteSize.text(out.position()), out.position(), out.position() + piece.getRemainingBytes());
         }
         if (out.position() % PAGE_BYTES != DIGEST_BYTES
                 || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {

@@ -1,4 +1,4 @@
-package dev.quoin.etcdctl.output;
+package dev.quoin.gocompat.text;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,10 +8,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A grid with a centred header in capitals and cells aligned to the right. */
-final class Table {
+public final class Table {
     private Table() {}
 
-    static List<String> lines(List<String> header, List<List<String>> rows, int level) {
+    /** The lines, with the borders of the etcd whose minor version is {@code level}. */
+    public static List<String> lines(List<String> header, List<List<String>> rows, int level) {
         int[] widths = header.stream().mapToInt(String::length).toArray();
         for (List<String> row : rows) {
             Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length()));
