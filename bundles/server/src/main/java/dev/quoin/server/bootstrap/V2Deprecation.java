@@ -59,7 +59,8 @@ public final class V2Deprecation {
         return copy;
     }
 
-    private static boolean holdsData(V2Store tree) {
+    /** Whether the tree has keys, users or roles. */
+    public static boolean holdsData(V2Store tree) {
         return Stream.of("/1", "/2/users", "/2/roles").anyMatch(directory -> hasChildren(tree, directory));
     }
 

@@ -53,7 +53,7 @@ final class DefragCommand extends OfflineCommand {
     }
 
     private static void rewriteFile(OfflineMember member, Progress progress) throws IOException, CommandException {
-        Path file = Databases.etcdFile(member);
+        Path file = member.files().etcdDatabase();
         if (!member.disk().exists(file)) {
             throw new NoSuchFileException(file.toString());
         }

@@ -8,7 +8,6 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.gocompat.net.EtcdUrls;
-import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.rpc.raftpb.ConfChange;
 import dev.quoin.rpc.raftpb.ConfChangeType;
 import dev.quoin.server.bootstrap.BootException;
@@ -59,11 +58,7 @@ public final class NewCluster {
 
     /** The WAL's metadata record. */
     public byte[] metadata() {
-        return Metadata.newBuilder()
-                .setNodeID(cluster.memberId())
-                .setClusterID(cluster.clusterId())
-                .build()
-                .toByteArray();
+        return InitialCluster.metadata(cluster.memberId(), cluster.clusterId());
     }
 
     public ConfState confState() {

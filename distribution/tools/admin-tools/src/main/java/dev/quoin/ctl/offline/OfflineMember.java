@@ -6,10 +6,8 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
-import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -46,14 +44,12 @@ public final class OfflineMember {
 
     private final Disk disk;
     private final Clock clock = new SystemClock();
-    private final Path dataDirectory;
-    private final Path walDirectory;
+    private final DataDirectory files;
 
     /** @param walDirectory null for {@code member/wal} in the data directory */
     public OfflineMember(Disk disk, Path dataDirectory, @Nullable Path walDirectory) {
         this.disk = disk;
-        this.dataDirectory = dataDirectory;
-        this.walDirectory = walDirectory == null ? memberDirectory().resolve("wal") : walDirectory;
+        this.files = DataDirectory.of(dataDirectory, walDirectory == null ? "" : walDirectory.toString());
     }
 
     /** A directory on this machine's file system. */
@@ -61,28 +57,29 @@ public final class OfflineMember {
         return new OfflineMember(new LocalDisk(), dataDirectory, walDirectory);
     }
 
+    /** The names that the member gives its files. */
+    public DataDirectory files() {
+        return files;
+    }
+
     public Path dataDirectory() {
-        return dataDirectory;
+        return files.root();
     }
 
     public Path memberDirectory() {
-        return dataDirectory.resolve("member");
+        return files.root().resolve(DataDirectory.MEMBER);
     }
 
     public Path snapDirectory() {
-        return memberDirectory().resolve("snap");
+        return files.snap();
     }
 
     public Path walDirectory() {
-        return walDirectory;
+        return files.wal();
     }
 
     public Disk disk() {
         return disk;
-    }
-
-    public Clock clock() {
-        return clock;
     }
 
     /** WAL segments. */
@@ -110,66 +107,29 @@ public final class OfflineMember {
         V2Operations.replay(tree, entries, stateFile().read().earlierReleaseUntil());
     }
 
-    public Path checkpoint(long index) {
-        return files().checkpoint(index);
-    }
-
-    /** Where {@code etcdutl rebuild} leaves another member's database. */
-    public Path fetchedDatabase() {
-        return files().fetchedDatabase();
-    }
-
-    public Path backendDirectory() {
-        return files().backend();
-    }
-
-    private DataDirectory files() {
-        return new DataDirectory(dataDirectory, walDirectory, snapDirectory());
-    }
-
-    /** Why the member is fenced; empty if it is not. Refuses the directory of a newer release. */
-    public String fence() throws IOException {
-        return stateFile().read().fence();
-    }
-
-    /** Whether the WAL lacks entries that the member has acknowledged. */
-    public boolean hasLostEntries() throws IOException {
-        return !stateFile().read().lostEntries().equals(LogPosition.START);
-    }
-
-    /** For a directory that goes back to etcd. */
-    public void deleteState() throws IOException {
-        stateFile().delete();
-    }
-
-    /** The newest snapshot that the WAL has a record of. */
-    public Optional<StoredSnapshot> newestSnapshot() throws IOException {
-        return planner().newestSnapshot();
-    }
-
     public StateFile stateFile() {
-        return new StateFile(files(), disk);
+        return new StateFile(files, disk);
     }
 
     /** Decides which copy of the data is current, as at the member's start. */
-    StoragePlanner planner() {
-        return new StoragePlanner(files(), disk, logs(), snapshots(), images(), backend());
+    public StoragePlanner planner() {
+        return new StoragePlanner(files, disk, logs(), snapshots(), images(), backend());
     }
 
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
-        return OfflineBackend.of(disk, engines(AddedEngines.loader(dataDirectory)));
+        return OfflineBackend.of(disk, engines(AddedEngines.loader(files.root())));
     }
 
     /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */
     public Optional<Metadata> identity() throws IOException {
-        return WalHeader.read(disk, walDirectory);
+        return WalHeader.read(disk, files.wal());
     }
 
     /** Whether another process holds the WAL's lock. Do not call it with the WAL open: that would release the lock. */
     public boolean running() throws IOException {
-        for (String segment : WalHeader.segments(disk, walDirectory)) {
-            try (DiskFile file = disk.open(walDirectory.resolve(segment))) {
+        for (String segment : WalHeader.segments(disk, files.wal())) {
+            try (DiskFile file = disk.open(files.wal().resolve(segment))) {
                 if (!file.tryLock()) {
                     return true;
                 }

@@ -73,11 +73,6 @@ final class RunningCluster implements AutoCloseable {
         return members().stream().filter(member -> member.getID() == id).findFirst();
     }
 
-    /** Any member that answers, to change the cluster through. */
-    RunningMember any() throws IOException, CommandException {
-        return at(options.endpoints().get(0));
-    }
-
     /** Those of the other voting members that answer. */
     List<Source> sources(long lost) throws IOException, CommandException {
         List<Source> sources = new ArrayList<>();
