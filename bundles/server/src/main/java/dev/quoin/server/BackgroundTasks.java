@@ -11,7 +11,7 @@ import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.integrity.Integrity;
-import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules a member's periodic tasks. */
@@ -27,7 +27,7 @@ final class BackgroundTasks implements AutoCloseable {
     private final ReplicatedState state;
     private final Consensus consensus;
     private final RequestPath requests;
-    private final Ticker ticker;
+    private final Timer ticker;
     private final AutoCompaction autoCompaction;
 
     BackgroundTasks(

@@ -51,7 +51,10 @@ final class MemberMeters {
                 "quoin_server_log_disk_stalls_total",
                 "How often the log's disk has stalled.",
                 () -> member.consensus.stall().stalls());
-        registerPeers(member);
+        meters.gauge(
+                "etcd_server_snapshot_apply_in_progress_total",
+                "1 if the server is applying the incoming snapshot. 0 if none.",
+                () -> member.peers.installing() ? 1 : 0);
         meters.gauge(
                 "etcd_server_version",
                 "Which version is running. 1 for 'server_version' label with current version.",
@@ -78,12 +81,5 @@ final class MemberMeters {
                     "stage",
                     gate.stage());
         }
-    }
-
-    private void registerPeers(EtcdServer member) {
-        meters.gauge(
-                "etcd_server_snapshot_apply_in_progress_total",
-                "1 if the server is applying the incoming snapshot. 0 if none.",
-                () -> member.peers.installing() ? 1 : 0);
     }
 }

@@ -23,8 +23,8 @@ import dev.quoin.server.enforcement.FilterSettings;
 import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.loop.RaftLoop;
-import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Connections;
@@ -69,7 +69,7 @@ final class RequestPath {
 
     private static final Duration CONDITIONS_TIMEOUT = Duration.ofSeconds(1);
 
-    final Ticker ticker;
+    final Timer ticker;
     final Conditions conditions;
     final Connections connections;
     final AllowedEntries entries;
@@ -123,7 +123,7 @@ final class RequestPath {
         guard = new Guard(
                 () -> membership.learner(headers.memberId()), level, authorizer::identity, authorizer::revoker);
         workers = new Workers(dependencies.executors());
-        ticker = new Ticker(dependencies.executors());
+        ticker = dependencies.executors().timer("quoin-timer");
         connections = new Connections(headers.memberId(), peers.transport(), clock);
         entries = new AllowedEntries(membership, level);
         timeouts = new Timeouts(loop, membership, connections, electionMillis, level);

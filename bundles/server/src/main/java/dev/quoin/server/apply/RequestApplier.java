@@ -27,27 +27,13 @@ import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the v3 requests in the log. The effect is the same on every member, whatever its settings. */
 public final class RequestApplier {
 
-    /** Applies one kind of entry inside the store's transaction. */
-    @FunctionalInterface
-    public interface Handler {
-        Outcome apply(StoreTxn txn, InternalRaftRequest request)
-                throws MemberException, BackendException, CompactedException, FutureRevisionException,
-                        UnknownEntryException;
-    }
-
-    private record Row(Predicate<InternalRaftRequest> kind, Handler handler) {}
-
-    private final List<Row> rows = new ArrayList<>();
     private @Nullable AuthApplier auth;
     private final Supplier<MvccStore> store;
     private final Alarms alarms;
@@ -64,21 +50,6 @@ public final class RequestApplier {
         this.quota = quota;
         this.headers = headers;
         this.txns = txns;
-        register(InternalRaftRequest::hasPut, (txn, r) -> put(txn, r.getPut()));
-        register(InternalRaftRequest::hasTxn, (txn, r) -> txn(txn, r.getTxn()));
-        register(InternalRaftRequest::hasDeleteRange, (txn, r) -> deleteRange(txn, r.getDeleteRange()));
-        // Old versions of etcd logged reads. This member proposes none, so no client here waits for one.
-        register(InternalRaftRequest::hasRange, (txn, r) -> Outcome.NOTHING);
-        register(InternalRaftRequest::hasCompaction, (txn, r) -> compact(txn, r.getCompaction()));
-        register(InternalRaftRequest::hasLeaseGrant, (txn, r) -> grant(txn, r.getLeaseGrant()));
-        register(InternalRaftRequest::hasLeaseRevoke, (txn, r) -> revoke(txn, r.getLeaseRevoke()));
-        register(InternalRaftRequest::hasLeaseCheckpoint, (txn, r) -> checkpoint(txn, r.getLeaseCheckpoint()));
-        register(InternalRaftRequest::hasAlarm, (txn, r) -> alarm(txn, r.getAlarm()));
-    }
-
-    /** Adds a kind of entry. Call it before the first entry is applied. */
-    public void register(Predicate<InternalRaftRequest> kind, Handler handler) {
-        rows.add(new Row(kind, handler));
     }
 
     /**
@@ -101,15 +72,30 @@ public final class RequestApplier {
         return auth == null ? null : auth.withheld(request);
     }
 
-    /** Applies a request; one of a kind that has no row stops the member. */
+    /** Applies a request; one of an unknown kind stops the member. */
     Outcome apply(StoreTxn txn, InternalRaftRequest request, boolean awaited)
             throws BackendException, UnknownEntryException {
         this.awaited = awaited;
         try {
-            for (Row row : rows) {
-                if (row.kind().test(request)) {
-                    return row.handler().apply(txn, request);
-                }
+            if (request.hasPut()) {
+                return put(txn, request.getPut());
+            } else if (request.hasTxn()) {
+                return txn(txn, request.getTxn());
+            } else if (request.hasDeleteRange()) {
+                return deleteRange(txn, request.getDeleteRange());
+            } else if (request.hasRange()) {
+                // Old versions of etcd logged reads. This member proposes none, so no client here waits for one.
+                return Outcome.NOTHING;
+            } else if (request.hasCompaction()) {
+                return compact(txn, request.getCompaction());
+            } else if (request.hasLeaseGrant()) {
+                return grant(txn, request.getLeaseGrant());
+            } else if (request.hasLeaseRevoke()) {
+                return revoke(txn, request.getLeaseRevoke());
+            } else if (request.hasLeaseCheckpoint()) {
+                return checkpoint(txn, request.getLeaseCheckpoint());
+            } else if (request.hasAlarm()) {
+                return alarm(txn, request.getAlarm());
             }
         } catch (MemberException e) {
             return Outcome.failed(e);

@@ -1,6 +1,6 @@
 package dev.quoin.server.background;
 
-import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +12,12 @@ public final class AutoCompaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
-    private final Ticker ticker;
+    private final Timer ticker;
     private final Function<Retention, Compactor> compactors;
     /** The active compactor; a replaced one is not run again. */
     private volatile @Nullable Compactor current;
 
-    public AutoCompaction(Ticker ticker, Function<Retention, Compactor> compactors) {
+    public AutoCompaction(Timer ticker, Function<Retention, Compactor> compactors) {
         this.ticker = ticker;
         this.compactors = compactors;
     }

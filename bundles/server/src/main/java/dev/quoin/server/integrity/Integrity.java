@@ -13,8 +13,8 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.StateFile;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.loop.RaftLoop;
-import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Membership;
@@ -119,7 +119,7 @@ public final class Integrity {
     }
 
     /** Schedules the checks that are enabled. */
-    public void start(Ticker ticker) {
+    public void start(Timer ticker) {
         MemberOptions.Integrity wanted = options.integrity();
         ticker.every(ReplicaComparison.INTERVAL_MILLIS, comparison);
         if (wanted.scrub().bytesPerSecond() > 0) {
@@ -161,7 +161,7 @@ public final class Integrity {
         return scrub.damage();
     }
 
-    private static void every(String message, long millis, Ticker ticker, Runnable task) {
+    private static void every(String message, long millis, Timer ticker, Runnable task) {
         if (millis > 0) {
             LOG.atInfo().addKeyValue("interval", millis + "ms").log(message);
             ticker.every(millis, task);

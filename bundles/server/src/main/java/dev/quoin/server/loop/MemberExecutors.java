@@ -56,6 +56,11 @@ public interface MemberExecutors {
         /** Runs a task once, after {@code millis}. */
         void after(long millis, Runnable task);
 
+        /** Runs a task now, on the timer's thread. */
+        default void now(Runnable task) {
+            after(0, task);
+        }
+
         /** Cancels the scheduled tasks, and waits for a running one for a bounded time. */
         @Override
         void close();

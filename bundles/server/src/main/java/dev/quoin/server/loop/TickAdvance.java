@@ -1,5 +1,6 @@
 package dev.quoin.server.loop;
 
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import java.util.function.IntSupplier;
 
 /**
@@ -17,12 +18,12 @@ public final class TickAdvance implements Runnable {
 
     private final IntSupplier reachable;
     private final RaftLoop loop;
-    private final Ticker ticker;
+    private final Timer ticker;
     private final int electionTicks;
     private int looks;
 
     /** @param reachable how many other members can be reached */
-    public TickAdvance(IntSupplier reachable, RaftLoop loop, Ticker ticker, int electionTicks) {
+    public TickAdvance(IntSupplier reachable, RaftLoop loop, Timer ticker, int electionTicks) {
         this.reachable = reachable;
         this.loop = loop;
         this.ticker = ticker;

@@ -4,8 +4,8 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.loop.RaftLoop;
-import dev.quoin.server.loop.Ticker;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -19,9 +19,9 @@ public final class CaughtUp {
 
     private final RaftLoop loop;
     private final AppliedIndex applied;
-    private final Ticker ticker;
+    private final Timer ticker;
 
-    public CaughtUp(RaftLoop loop, AppliedIndex applied, Ticker ticker) {
+    public CaughtUp(RaftLoop loop, AppliedIndex applied, Timer ticker) {
         this.loop = loop;
         this.applied = applied;
         this.ticker = ticker;

@@ -73,13 +73,7 @@ public final class ClusterService {
             return;
         }
         if (request.getLinearizable()) {
-            reads.whenLinearizable(failure -> {
-                if (failure == null) {
-                    reply.done(list());
-                } else {
-                    reply.failed(failure);
-                }
-            });
+            reads.whenLinearizable(reply, () -> reply.done(list()));
         } else {
             reply.done(list());
         }
@@ -179,14 +173,8 @@ public final class ClusterService {
     }
 
     private <T> void propose(ConfChangeType type, long id, byte[] context, Supplier<T> response, Reply<T> reply) {
-        proposals.propose(proposal -> ConfChange.single(proposal, type, id, context), outcome -> {
-            MemberException failure = outcome.failure();
-            if (failure == null) {
-                reply.done(response.get());
-            } else {
-                reply.failed(failure);
-            }
-        });
+        proposals.propose(
+                proposal -> ConfChange.single(proposal, type, id, context), Proposals.answering(reply, response));
     }
 
     private static boolean refused(@Nullable EtcdError refusal, Reply<?> reply) {

@@ -60,7 +60,7 @@ public final class Downgrades {
         switch (request.getAction()) {
             case VALIDATE -> validate(request.getVersion(), false, reply);
             case ENABLE -> validate(request.getVersion(), true, reply);
-            case CANCEL -> whenLinearizable(reply, () -> cancel(reply));
+            case CANCEL -> reads.whenLinearizable(reply, () -> cancel(reply));
             case UNRECOGNIZED -> reply.failed(new MemberException("etcdserver: unknown method"));
         }
     }
@@ -73,7 +73,7 @@ public final class Downgrades {
                     new MemberException(Code.INVALID_ARGUMENT, "etcdserver: wrong downgrade target version format"));
             return;
         }
-        whenLinearizable(reply, () -> {
+        reads.whenLinearizable(reply, () -> {
             Optional<MemberException> refusal = refusal(target.get());
             if (refusal.isPresent()) {
                 reply.failed(refusal.get());
@@ -111,24 +111,7 @@ public final class Downgrades {
     }
 
     private void propose(Optional<Version> target, Reply<DowngradeResponse> reply) {
-        proposals.propose(entry(target), outcome -> {
-            MemberException failure = outcome.failure();
-            if (failure == null) {
-                reply.done(response());
-            } else {
-                reply.failed(failure);
-            }
-        });
-    }
-
-    private void whenLinearizable(Reply<DowngradeResponse> reply, Runnable task) {
-        reads.whenLinearizable(failure -> {
-            if (failure == null) {
-                task.run();
-            } else {
-                reply.failed(failure);
-            }
-        });
+        proposals.propose(entry(target), Proposals.answering(reply, this::response));
     }
 
     /** etcd 3.5 answers {@code 3.5.0}, later releases {@code 3.6}. */

@@ -5,8 +5,8 @@ import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.loop.RaftLoop;
-import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class LeaderCalls {
     private final RaftLoop loop;
     private final Membership membership;
     private final PeerRequests peers;
-    private final Ticker ticker;
+    private final Timer ticker;
     private final Clock clock;
     private final long timeoutNanos;
     private final long electionMillis;
@@ -67,7 +67,7 @@ public final class LeaderCalls {
             RaftLoop loop,
             Membership membership,
             PeerRequests peers,
-            Ticker ticker,
+            Timer ticker,
             Clock clock,
             long timeoutMillis,
             long electionMillis) {

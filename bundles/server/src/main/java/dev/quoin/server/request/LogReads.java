@@ -71,13 +71,7 @@ public final class LogReads {
         } else {
             // A member that is cut off must not report that nothing has happened.
             long asked = clock.wallMillis();
-            reads.whenLinearizable(failure -> {
-                if (failure == null) {
-                    serve(request, asked - 1, reply);
-                } else {
-                    reply.failed(failure);
-                }
-            });
+            reads.whenLinearizable(reply, () -> serve(request, asked - 1, reply));
         }
     }
 

@@ -21,6 +21,7 @@ import dev.quoin.server.membership.ConfChangeRules;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,6 +187,18 @@ public final class Proposals implements Proposed {
         } else {
             reply.done(type.cast(Objects.requireNonNull(outcome.response())));
         }
+    }
+
+    /** Fails the reply with the outcome's failure, or else answers it with a response that the entry does not determine. */
+    static <T> Completion answering(Reply<T> reply, Supplier<T> response) {
+        return outcome -> {
+            MemberException failure = outcome.failure();
+            if (failure == null) {
+                reply.done(response.get());
+            } else {
+                reply.failed(failure);
+            }
+        };
     }
 
     @Override

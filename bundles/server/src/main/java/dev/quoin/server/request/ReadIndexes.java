@@ -6,6 +6,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.loop.RaftLoop;
 import java.math.BigInteger;
@@ -77,6 +78,17 @@ public final class ReadIndexes {
             }
         }
         read.accept(new MemberException(EtcdError.STOPPED));
+    }
+
+    /** Runs {@code read} once it is linearizable, or fails the reply. */
+    void whenLinearizable(Reply<?> reply, Runnable read) {
+        whenLinearizable(failure -> {
+            if (failure == null) {
+                read.run();
+            } else {
+                reply.failed(failure);
+            }
+        });
     }
 
     /** Takes Raft's read index, and releases its reads once that index is applied. */

@@ -3,8 +3,8 @@ package dev.quoin.server.request;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.loop.RaftLoop;
-import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.MemberIds;
@@ -27,7 +27,7 @@ public final class Transfers {
     private final RaftLoop loop;
     private final Membership membership;
     private final Connections connections;
-    private final Ticker ticker;
+    private final Timer ticker;
     private final Clock clock;
     private final long pollMillis;
     private final long timeoutNanos;
@@ -38,7 +38,7 @@ public final class Transfers {
             RaftLoop loop,
             Membership membership,
             Connections connections,
-            Ticker ticker,
+            Timer ticker,
             Clock clock,
             long pollMillis,
             long timeoutMillis) {

@@ -94,13 +94,7 @@ public final class V2Service implements V2Requests {
             read(path, request.getRecursive(), reply);
             return;
         }
-        reads.whenLinearizable(failure -> {
-            if (failure == null) {
-                read(path, request.getRecursive(), reply);
-            } else {
-                reply.failed(failure);
-            }
-        });
+        reads.whenLinearizable(reply, () -> read(path, request.getRecursive(), reply));
     }
 
     /** A directory may be large, so it is never listed on the caller's thread. */

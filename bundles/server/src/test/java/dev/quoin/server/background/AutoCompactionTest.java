@@ -8,7 +8,6 @@ import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.request.Proposals;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +25,7 @@ class AutoCompactionTest {
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposals proposals =
             new Proposing(scripted, new FakeMembers().membership, clock, new CountedMeters()).proposals;
-    private final AutoCompaction compaction = new AutoCompaction(new Ticker(executors), this::compactor);
+    private final AutoCompaction compaction = new AutoCompaction(executors.timer("quoin-timer"), this::compactor);
     private int looks;
 
     @BeforeEach

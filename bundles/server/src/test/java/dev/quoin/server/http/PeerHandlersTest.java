@@ -14,7 +14,7 @@ import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.request.CaughtUp;
@@ -217,7 +217,7 @@ class PeerHandlersTest {
     }
 
     private PeerHandlers pages(CompatibilityLevel level) {
-        Ticker ticker = new Ticker(executors);
+        Timer ticker = executors.timer("quoin-timer");
         LeaderCalls leader =
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
         Reconfiguration rules = new Reconfiguration(

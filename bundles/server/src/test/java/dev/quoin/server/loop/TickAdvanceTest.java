@@ -7,6 +7,7 @@ import dev.quoin.api.raft.SoftState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ class TickAdvanceTest {
 
     @BeforeEach
     void start() {
-        Ticker ticker = new Ticker(executors);
+        Timer ticker = executors.timer("quoin-timer");
         ticker.now(new TickAdvance(reachable::get, scripted.loop, ticker, 10));
     }
 

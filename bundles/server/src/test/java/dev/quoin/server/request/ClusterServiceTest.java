@@ -27,7 +27,7 @@ import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
@@ -53,7 +53,7 @@ class ClusterServiceTest {
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposing proposing = new Proposing(scripted, membership, clock, meters);
     private final FakePeers peers = proposing.peers;
-    private final Ticker ticker = new Ticker(executors);
+    private final Timer ticker = executors.timer("quoin-timer");
     private final LeaderCalls leader = new LeaderCalls(scripted.loop, membership, peers, ticker, clock, 7_000, 1_000);
     private final Reconfiguration rules =
             new Reconfiguration(true, membership, new Connections(ScriptedLoop.ID, peers, clock));

@@ -23,7 +23,7 @@ import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.loop.MemberExecutors.Timer;
 import java.io.IOException;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +52,7 @@ class LeasesTest {
         state = new KeyValueState(clock);
         state.keyValues.lessor().promote(0);
         state.keyValues.lessor().grant(state.store.begin(), LEASE, 60);
-        Ticker ticker = new Ticker(executors);
+        Timer ticker = executors.timer("quoin-timer");
         LeaderCalls leader =
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
         ReadIndexes reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, new CountedMeters());

@@ -7,7 +7,6 @@ import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.Membership;
 import java.io.IOException;
@@ -31,7 +30,7 @@ class TransfersTest {
             scripted.loop,
             membership,
             new Connections(ScriptedLoop.ID, peers, clock),
-            new Ticker(executors),
+            executors.timer("quoin-timer"),
             clock,
             100,
             7_000);
