@@ -130,6 +130,12 @@
       <artifactId>archiver</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -180,6 +186,10 @@
                   <directory>../features/src/main/feature</directory>
                   <targetPath>features</targetPath>
                   <filtering>true</filtering>
+                </resource>
+                <resource>
+                  <directory>tools/archiver/target/lib</directory>
+                  <targetPath>lib/archiver</targetPath>
                 </resource>
                 <resource>
                   <directory>tools/operator/target/lib</directory>

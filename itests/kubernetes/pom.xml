@@ -35,6 +35,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For its S3 client. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>archiver</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>operator</artifactId>

@@ -199,5 +199,13 @@ run_tool() {
     path=$path:$home/system/${jar#./}
   done
   IFS=$separators
+  # Only "quoin archive" needs the SDKs of the object stores and Tink; any other command would search them for services.
+  case " $* " in
+    *".Quoin archive "* | *".Quoin "*" archive "*)
+      for jar in "$home"/lib/archiver/*.jar; do
+        path=$path:$jar
+      done
+      ;;
+  esac
   start_java "$path" "$@"
 }

@@ -44,6 +44,9 @@ public final class Tools {
                 others.remove("etcdutl");
             }
         }
+        if (others.containsAll(List.of("quoin", "etcd-operator"))) {
+            leftOut.add("lib/archiver");
+        }
         LIBRARIES.forEach((name, libraries) -> {
             if (others.contains(name)) {
                 leftOut.add("bin/" + name);

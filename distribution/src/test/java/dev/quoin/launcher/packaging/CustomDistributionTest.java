@@ -76,16 +76,17 @@ class CustomDistributionTest {
         file("bin/quoin", "");
         file("bin/quoin-distribution", "");
         file("lib/packaging/a.jar", "");
+        file("lib/archiver/a.jar", "");
         assertThat(run("--output=" + archive())).isZero();
         assertThat(read(archive())).containsKeys(operator);
 
         assertThat(run("--tools=etcdctl,quoin", "--output=" + archive())).isZero();
         assertThat(read(archive()))
-                .containsKeys("mine/bin/etcd", "mine/bin/etcdctl", "mine/bin/etcdutl")
+                .containsKeys("mine/bin/etcd", "mine/bin/etcdctl", "mine/bin/etcdutl", "mine/lib/archiver/a.jar")
                 .doesNotContainKeys(operator);
 
         assertThat(run("--tools=etcd-operator", "--output=" + archive())).isZero();
-        assertThat(read(archive())).containsKey("mine/bin/etcdutl");
+        assertThat(read(archive())).containsKeys("mine/bin/etcdutl", "mine/lib/archiver/a.jar");
 
         assertThat(run("--tools=quoin-distribution", "--output=" + archive())).isZero();
         assertThat(read(archive())).containsKeys("mine/bin/quoin-distribution", "mine/lib/packaging/a.jar");
@@ -93,7 +94,7 @@ class CustomDistributionTest {
         assertThat(run("--tools=none", "--output=" + archive())).isZero();
         assertThat(read(archive()))
                 .containsKey("mine/lib/launcher.jar")
-                .doesNotContainKeys("mine/bin/etcdctl", "mine/lib/packaging/a.jar");
+                .doesNotContainKeys("mine/bin/etcdctl", "mine/lib/packaging/a.jar", "mine/lib/archiver/a.jar");
 
         assertThat(run("--tools=kubectl", "--output=" + archive())).isEqualTo(2);
         assertThat(text(errors)).contains("no tool \"kubectl\" among");

@@ -20,7 +20,8 @@ import picocli.CommandLine.Spec;
             GetCommand.class,
             ExportCommand.class,
             RestorePrefixCommand.class,
-            ExpireCommand.class
+            ExpireCommand.class,
+            KeygenCommand.class
         },
         mixinStandardHelpOptions = true)
 public final class ArchiveCommand implements Runnable {

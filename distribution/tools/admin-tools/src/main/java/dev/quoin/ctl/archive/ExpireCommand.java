@@ -5,7 +5,6 @@ import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
-import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.ctl.CommandException;
@@ -24,7 +23,7 @@ import picocli.CommandLine.ParameterException;
         name = "expire",
         description = {
             "Deletes the oldest files, also on a full disk, but never the last intact base.",
-            "Stop the archiver first, unless this is a dry run."
+            "Stop the archiver of a directory first, unless this is a dry run."
         },
         mixinStandardHelpOptions = true)
 final class ExpireCommand extends ReadingCommand {
@@ -51,12 +50,12 @@ final class ExpireCommand extends ReadingCommand {
         }
         // Before the lock, which would create the directory.
         Restorer.catalog(store, this).requireContinuable();
-        try (Closeable lock = dryRun ? () -> {} : new DirectoryStore(from).lock()) {
+        try (Closeable lock = dryRun ? () -> {} : from.lock()) {
             Catalog catalog = Catalog.read(store);
             Manifest manifest = catalog.manifest().orElseThrow();
             Optional<Retention> plan = plan(store, catalog, manifest);
             if (plan.isPresent() && !dryRun) {
-                plan.get().prune(store, manifest);
+                plan.get().prune(store);
             }
             report(
                     plan.map(Retention::expired).orElse(List.of()),

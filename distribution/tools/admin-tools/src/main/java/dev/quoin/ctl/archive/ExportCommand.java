@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "It needs room for three copies of the database beside FILE."
         },
         mixinStandardHelpOptions = true)
-final class ExportCommand extends ReadingCommand {
+final class ExportCommand extends DecryptingCommand {
 
     @ArgGroup(multiplicity = "1")
     private TargetOptions point = new TargetOptions();
@@ -47,7 +47,7 @@ final class ExportCommand extends ReadingCommand {
                     "cannot export to '" + name + "'; give the name of a new file, such as snapshot.db");
         }
         try (Scratch scratch = new Scratch(directory)) {
-            Point exported = new Restorer(store, scratch, this).export(target(point, timeline), file);
+            Point exported = new Restorer(store, keys(), scratch, this).export(target(point, timeline), file);
             print("Exported " + exported + " to " + file, fields(exported));
         }
         return 0;

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "It exits with status 1 if the key did not exist then."
         },
         mixinStandardHelpOptions = true)
-final class GetCommand extends ReadingCommand {
+final class GetCommand extends DecryptingCommand {
 
     @ArgGroup(multiplicity = "1")
     private TargetOptions point = new TargetOptions();
@@ -48,7 +48,7 @@ final class GetCommand extends ReadingCommand {
         }
         ByteString start = Keys.of(key);
         try (Scratch scratch = scratch();
-                Replica replica = new Restorer(store, scratch, this).restore(target(point, timeline));
+                Replica replica = new Restorer(store, keys(), scratch, this).restore(target(point, timeline));
                 KeyRange range = replica.keyValues().openRange(start, start.concat(Keys.of("\0")), 0)) {
             KeyValue pair = range.cursor(RangeContent.KEYS_AND_VALUES).next();
             if (pair == null) {

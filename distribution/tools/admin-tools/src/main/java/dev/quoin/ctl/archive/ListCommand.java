@@ -54,10 +54,12 @@ final class ListCommand extends ReadingCommand {
         }
         String cluster = catalog.recorded().map(Timeline::clusterId).orElse("unknown");
         long retention = catalog.manifest().map(Manifest::retention).orElse(0L);
+        List<String> keys = catalog.keys();
         print(
-                "cluster " + cluster + (retention == 0 ? "" : ", retention " + ClockError.describe(retention)) + "\n"
+                "cluster " + cluster + (retention == 0 ? "" : ", retention " + ClockError.describe(retention))
+                        + (keys.isEmpty() ? "" : ", encrypted with " + String.join(" and ", keys)) + "\n"
                         + table.toString().stripTrailing(),
-                Map.of("cluster", cluster, "retentionSeconds", retention / 1000, "spans", spans));
+                Map.of("cluster", cluster, "retentionSeconds", retention / 1000, "keys", keys, "spans", spans));
         return 0;
     }
 }

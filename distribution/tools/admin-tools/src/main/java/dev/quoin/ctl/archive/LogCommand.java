@@ -33,7 +33,7 @@ import picocli.CommandLine.ParameterException;
             "It replays the archive, from the base before --since."
         },
         mixinStandardHelpOptions = true)
-final class LogCommand extends ReadingCommand {
+final class LogCommand extends DecryptingCommand {
 
     /** More changes of one kind in one revision take one line. */
     private static final int KEYS_LISTED_MAX = 10;
@@ -72,7 +72,7 @@ final class LogCommand extends ReadingCommand {
             noteTime("--until", until);
         }
         try (Scratch scratch = scratch()) {
-            Restorer restorer = new Restorer(store, scratch, this);
+            Restorer restorer = new Restorer(store, keys(), scratch, this);
             if (!isJson()) {
                 print(LINE.formatted("TIME", "REVISION", "USER", "ACTION", "KEY"), Map.of());
             }

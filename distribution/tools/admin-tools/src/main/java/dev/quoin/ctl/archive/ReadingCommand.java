@@ -4,14 +4,12 @@ import com.google.gson.Gson;
 import dev.quoin.archiver.replay.Scratch;
 import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveStore;
-import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.etcdutl.Progress;
 import dev.quoin.shell.commands.QuoinCommand;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -26,8 +24,13 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--from", required = true, paramLabel = "DIR", description = "The archive.")
-    Path from = Path.of("");
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "ARCHIVE",
+            converter = Location.Converter.class,
+            description = "The archive: " + Location.FORMS + ".")
+    Location from = new Location("", null);
 
     private Progress progress = new Progress(null);
 
@@ -40,8 +43,8 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
         System.setProperty("dev.quoin.log.level", "error");
         progress = new Progress(
                 Boolean.getBoolean("quoin.terminal") ? spec.commandLine().getErr() : null);
-        try {
-            return run(new DirectoryStore(from));
+        try (ArchiveStore store = from.open()) {
+            return run(store);
         } finally {
             progress.clear();
             spec.commandLine().getOut().flush();
@@ -92,9 +95,8 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
                 Map.of("revision", point.revision(), "index", point.index(), "time", Point.format(point.time())));
     }
 
-    /** For a copy of the database: in {@code TMPDIR}, which the JVM does not read by itself. */
+    /** For a copy of the database. */
     static Scratch scratch() throws IOException {
-        String directory = System.getenv().getOrDefault("TMPDIR", "");
-        return new Scratch(Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory));
+        return new Scratch(TemporaryFiles.directory());
     }
 }

@@ -50,7 +50,7 @@ import picocli.CommandLine.ParameterException;
             "It deletes nothing, and can be repeated. A key whose lease has ended is skipped."
         },
         mixinStandardHelpOptions = true)
-final class RestorePrefixCommand extends ReadingCommand {
+final class RestorePrefixCommand extends DecryptingCommand {
 
     private static final int IN_FLIGHT_MAX = 16;
 
@@ -97,7 +97,7 @@ final class RestorePrefixCommand extends ReadingCommand {
                             .setCountOnly(true)
                             .build())
                     .join();
-            try (Replica replica = new Restorer(store, scratch, this).restore(target(point, timeline));
+            try (Replica replica = new Restorer(store, keys(), scratch, this).restore(target(point, timeline));
                     KeyRange keys = replica.keyValues().openRange(start, Keys.prefixEnd(start), 0)) {
                 if (keys.count() == 0) {
                     warn(

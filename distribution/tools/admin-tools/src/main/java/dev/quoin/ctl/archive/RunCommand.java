@@ -3,7 +3,7 @@ package dev.quoin.ctl.archive;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.follow.Destination;
-import dev.quoin.archiver.store.DirectoryStore;
+import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.client.Client;
 import dev.quoin.ctl.ClusterOptions;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run",
         description = {
-            "Follows a cluster into a directory, a few seconds behind, until it is stopped.",
+            "Follows a cluster into a directory or a bucket, a few seconds behind, until it is stopped.",
             "The members need the feature archive. With authentication it takes a user with the root role."
         },
         mixinStandardHelpOptions = true)
@@ -39,8 +39,16 @@ final class RunCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--to", required = true, paramLabel = "DIR", description = "The archive; created if it is missing.")
-    private Path to = Path.of("");
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "ARCHIVE",
+            converter = Location.Converter.class,
+            description = "The archive, which is created if it is missing: " + Location.FORMS + ".")
+    private Location to = new Location("", null);
+
+    @Option(names = "--public-key", paramLabel = "FILE", description = "Encrypt with this key from 'archive keygen'.")
+    private @Nullable Path publicKey;
 
     @Option(
             names = "--retention",
@@ -80,13 +88,20 @@ final class RunCommand implements Callable<Integer> {
         if (!acceptedCluster.matches("\\p{XDigit}{1,16}")) {
             throw new CommandException("--accept-cluster must be a cluster ID in hexadecimal");
         }
-        Archiver.Settings settings =
-                new Archiver.Settings(baseInterval, retention, Long.parseUnsignedLong(acceptedCluster, 16));
-        DirectoryStore directory = new DirectoryStore(to);
+        Archiver.Settings settings = new Archiver.Settings(
+                baseInterval,
+                retention,
+                Long.parseUnsignedLong(acceptedCluster, 16),
+                publicKey == null ? null : KeyFiles.publicKey(publicKey));
+        // A snapshot is in the clear until it is stored, so it must not wait in the directory of an encrypted archive.
+        Place place = new Place(to, to.bucket() != null || publicKey != null);
+        if (place.temporaryFilesOutside()) {
+            TemporaryFiles.deleteLeftovers(TemporaryFiles.directory());
+        }
         CountDownLatch ended = new CountDownLatch(1);
         try (Client client = cluster.connect();
-                Closeable lock = directory.lock()) {
-            Archiver archiver = new Archiver(client, new Directory(directory), settings, this::log);
+                Closeable lock = to.lock()) {
+            Archiver archiver = new Archiver(client, place, settings, this::log);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 archiver.stop();
                 var unused = Uninterruptibles.awaitUninterruptibly(ended, STOP_MAX);
@@ -108,10 +123,17 @@ final class RunCommand implements Callable<Integer> {
                 .println(Point.format(System.currentTimeMillis()) + " " + Commands.printable(message));
     }
 
-    private record Directory(DirectoryStore open) implements Destination {
+    private record Place(Location archive, boolean temporaryFilesOutside) implements Destination {
+        @Override
+        public ArchiveStore open() throws IOException {
+            return archive.open();
+        }
+
         @Override
         public Path newFile() throws IOException {
-            return open.newFile();
+            return temporaryFilesOutside
+                    ? TemporaryFiles.create(TemporaryFiles.directory())
+                    : archive.directory().newFile();
         }
     }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "It needs room for two copies of the database in TMPDIR."
         },
         mixinStandardHelpOptions = true)
-final class VerifyCommand extends ReadingCommand {
+final class VerifyCommand extends DecryptingCommand {
 
     @Mixin
     private TimelineOption timeline = new TimelineOption();
@@ -48,7 +48,7 @@ final class VerifyCommand extends ReadingCommand {
     int run(ArchiveStore store) throws IOException, CommandException {
         Verification.Result result;
         try (Scratch scratch = scratch()) {
-            result = Verification.run(store, timeline.number, scratch, this);
+            result = Verification.run(store, keys(), timeline.number, scratch, this);
         }
         List<String> problems = new ArrayList<>(result.problems());
         if (maxAge != null) {

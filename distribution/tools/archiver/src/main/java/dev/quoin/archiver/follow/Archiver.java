@@ -1,6 +1,7 @@
 package dev.quoin.archiver.follow;
 
 import dev.quoin.api.env.Clock;
+import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
@@ -36,13 +37,26 @@ public final class Archiver {
      *
      * @param retention every point within this time stays restorable; null for the one that the archive has
      * @param acceptedCluster the ID of a cluster that may continue another's archive in a new timeline, or 0
+     * @param key encrypts the bases and segments; null for none, which an encrypted archive refuses
      */
-    public record Settings(Duration baseInterval, @Nullable Duration retention, long acceptedCluster) {
+    public record Settings(
+            Duration baseInterval,
+            @Nullable Duration retention,
+            long acceptedCluster,
+            @Nullable PublicKey key) {
         private static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
         public static final Settings DEFAULTS = new Settings(Duration.ofDays(1), DEFAULT_RETENTION);
 
         public Settings(Duration baseInterval, @Nullable Duration retention) {
             this(baseInterval, retention, 0);
+        }
+
+        public Settings(Duration baseInterval, @Nullable Duration retention, long acceptedCluster) {
+            this(baseInterval, retention, acceptedCluster, null);
+        }
+
+        public Settings encryptedWith(@Nullable PublicKey publicKey) {
+            return new Settings(baseInterval, retention, acceptedCluster, publicKey);
         }
 
         long retentionMillis(Manifest manifest) {
@@ -85,7 +99,8 @@ public final class Archiver {
     /**
      * Runs until {@link #stop}. A failure of the cluster or the store is logged, and the step repeated.
      *
-     * @throws RefusedException if the archive is another cluster's, or no member serves the log to this user
+     * @throws RefusedException if the archive is another cluster's, if it is encrypted and the settings have no key, if another
+     *     archiver takes over its bucket, or if no member serves the log to this user
      */
     public void run() throws IOException, InterruptedException {
         try (Run run = new Run(
@@ -120,9 +135,9 @@ public final class Archiver {
         long step() throws RefusedException, InterruptedException {
             try {
                 if (follower == null) {
-                    follower = new Follower(store, source, bases, pruner, settings, clock, log);
+                    follower = new Follower(store, destination, source, bases, settings, clock, log);
                 }
-                long pause = follower.advance() ? 0 : POLL_MILLIS;
+                long pause = follower.advance(pruner) ? 0 : POLL_MILLIS;
                 update(follower, bases, bases.problem());
                 return pause;
             } catch (RefusedException e) {

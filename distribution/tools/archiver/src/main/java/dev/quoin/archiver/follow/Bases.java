@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.quoin.api.env.Clock;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Checksums;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.client.Client;
@@ -101,7 +102,7 @@ final class Bases implements AutoCloseable {
         newest(base);
         intact = thread.submit(() -> {
             try (ArchiveStore store = destination.open()) {
-                return Snapshots.intact(store, base);
+                return Checksums.intact(store, base);
             }
         });
     }
@@ -160,8 +161,8 @@ final class Bases implements AutoCloseable {
         } else if (done.base().last() <= stored.index()) {
             // Not earlier: a base that is ahead of the stored log would make the entries before it look lost.
             download = null;
-            upload = thread.submit(() ->
-                    upload(new Download(done.file(), done.base().storedIn(owner.timeline(), uptime))));
+            upload = thread.submit(() -> upload(
+                    owner, new Download(done.file(), owner.base(done.base().end(), uptime))));
         }
     }
 
@@ -237,10 +238,10 @@ final class Bases implements AutoCloseable {
         return position.getCompleteUntil() + 1;
     }
 
-    private ArchiveFile upload(Download done) throws IOException {
+    private ArchiveFile upload(Owner owner, Download done) throws IOException {
         try (ArchiveStore store = destination.open();
                 InputStream content = Files.newInputStream(done.file())) {
-            store.put(done.base().name(), content, Files.size(done.file()));
+            owner.put(store, done.base(), content);
             log.accept("stored a base snapshot of " + done.base().end());
             return done.base();
         } finally {

@@ -1,8 +1,6 @@
 package dev.quoin.archiver.follow;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
@@ -13,9 +11,8 @@ import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogPoint;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
-import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +28,6 @@ final class Continuity {
 
     /** How many entries without data {@link #find} passes. */
     private static final int SEARCH_ENTRIES_MAX = 4_096;
-
-    private static final int REQUEST_ID_FIELD = 1;
 
     enum Verdict {
         CONTINUES,
@@ -62,7 +57,7 @@ final class Continuity {
         if (last == null || last.id() == 0) {
             return new Proof(Verdict.UNKNOWN, null);
         }
-        Scan scan = scan(source::read, last.index() - 1, end);
+        Scan scan = scan(source::readIds, last.index() - 1, end);
         if (scan.state() == ReadLogResponse.State.COMPACTED) {
             return new Proof(Verdict.UNKNOWN, null);
         }
@@ -73,7 +68,7 @@ final class Continuity {
     static @Nullable Request find(LogSource source, ReadLogResponse position) throws IOException {
         long end = position.getBatch().getLast().getIndex();
         for (long back = 1; back <= SEARCH_ENTRIES_MAX && back < end; back += 1 + back / 4) {
-            Scan scan = scan(source::readCurrent, end - back, end);
+            Scan scan = scan(source::readIdsFromCurrent, end - back, end);
             if (!scan.member().equals(MemberTerm.of(position))) {
                 throw new IOException("the member has changed");
             }
@@ -87,10 +82,19 @@ final class Continuity {
     /** The last request of a timeline whose segments end with an entry, which may be later than the manifest's. */
     static @Nullable Request stored(ArchiveStore store, Catalog catalog, Timeline recorded, long end)
             throws IOException {
+        for (ArchiveFile.Kind kind : List.of(ArchiveFile.Kind.LOG, ArchiveFile.Kind.GAP)) {
+            for (ArchiveFile file : catalog.files(kind)) {
+                if (file.last() == end && file.request() != null) {
+                    return file.request();
+                }
+            }
+        }
+        // The names of format 2 have no request, so its segments are read.
         long known = recorded.lastRequest() == null ? 0 : recorded.index();
         long index = end;
         while (index > known) {
-            Optional<ArchiveFile> segment = catalog.segmentWith(index);
+            Optional<ArchiveFile> segment =
+                    catalog.segmentWith(index).filter(file -> file.key().isEmpty());
             if (segment.isEmpty()) {
                 // A manifest of format 2 names the request only if it is in the last entry.
                 return index <= recorded.index() && recorded.requestId() != 0
@@ -141,25 +145,9 @@ final class Continuity {
         for (long index = Math.min(end, batch.getLast().getIndex()); index >= first; index--) {
             ByteString data = batch.getEntries((int) (index - first)).getData();
             if (!data.isEmpty()) {
-                return new Request(index, requestId(data));
+                return new Request(index, RequestIds.of(data.newCodedInput()));
             }
         }
         return before;
-    }
-
-    /** A v2 request has its ID in the first field, and a v3 request in its header. */
-    private static long requestId(ByteString data) throws IOException {
-        CodedInputStream in = data.newCodedInput();
-        long id = 0;
-        while (id == 0 && !in.isAtEnd()) {
-            int tag = in.readTag();
-            switch (WireFormat.getTagFieldNumber(tag)) {
-                case REQUEST_ID_FIELD -> id = in.readUInt64();
-                case InternalRaftRequest.HEADER_FIELD_NUMBER ->
-                    id = RequestHeader.parseFrom(in.readBytes()).getID();
-                default -> in.skipField(tag);
-            }
-        }
-        return id;
     }
 }

@@ -10,6 +10,6 @@ public interface Destination {
     /** The caller closes it. */
     ArchiveStore open() throws IOException;
 
-    /** A new local file with room for a snapshot. The caller deletes it. */
+    /** A new local file with room for a snapshot. The caller deletes it. Its content is never encrypted. */
     Path newFile() throws IOException;
 }

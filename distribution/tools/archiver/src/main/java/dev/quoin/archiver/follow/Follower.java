@@ -5,15 +5,14 @@ import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Checksums;
 import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
-import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.rpc.archive.LogPoint;
-import dev.quoin.rpc.archive.LogSegment;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import java.io.IOException;
@@ -30,8 +29,6 @@ final class Follower {
 
     private static final long FLUSH_NANOS = Duration.ofSeconds(2).toNanos();
 
-    private static final long CHECK_NANOS = Duration.ofSeconds(10).toNanos();
-
     /** After this time without a response the member may have been restored, with the ID and term that it had. */
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -39,9 +36,10 @@ final class Follower {
     private static final int BUSY_BYTES = 256 << 10;
 
     private final ArchiveStore store;
+    private final Destination destination;
     private final LogSource source;
     private final Bases bases;
-    private final Pruner pruner;
+    private final Inspections inspections;
     private final Archiver.Settings settings;
     private final Clock clock;
     private final Consumer<String> log;
@@ -66,7 +64,6 @@ final class Follower {
     private long storedUntil;
     private long readAt;
     private long flushAt;
-    private long checkAt;
 
     /** The index that the stored log must reach for the hash that was answered; 0 while there is none. */
     private long hashIndex;
@@ -74,12 +71,12 @@ final class Follower {
     private long gaps;
     private String endpoint = "";
 
-    /** Finds where the archive ends. It writes nothing, so that a full disk does not keep it from pruning. */
+    /** Finds where the archive ends. It writes nothing to a directory, so that a full disk does not keep it from pruning. */
     Follower(
             ArchiveStore store,
+            Destination destination,
             LogSource source,
             Bases bases,
-            Pruner pruner,
             Archiver.Settings settings,
             Clock clock,
             Consumer<String> log)
@@ -87,59 +84,57 @@ final class Follower {
         this.store = store;
         this.source = source;
         this.bases = bases;
-        this.pruner = pruner;
+        this.destination = destination;
         this.settings = settings;
         this.clock = clock;
         this.log = log;
-        Catalog catalog = Catalog.read(store);
-        catalog.requireContinuable();
-        catalog.foreignWarning().ifPresent(log);
-        ReadLogResponse now = source.position();
-        Manifest found = catalog.manifest()
-                .orElseGet(() -> Manifest.of(Manifest.newArchive(), Timeline.of(1, "", clusterOf(now))));
+        Opening opened = Opening.of(store, source, settings, log);
+        Catalog catalog = opened.catalog();
+        manifest = opened.manifest();
+        owner = opened.owner();
+        Manifest found = manifest.get();
         Timeline timeline = found.current();
         long began = clock.nanos();
         long uptime = catalog.uptime();
-        manifest = new ManifestWriter(found, () -> uptime + TimeUnit.NANOSECONDS.toMillis(clock.nanos() - began));
+        manifest.countUptime(() -> uptime + TimeUnit.NANOSECONDS.toMillis(clock.nanos() - began));
+        inspections = new Inspections(store, manifest, clock);
         clocks = new Clocks(clock, found.clockErrors(), timeline.completeUntil(), log);
         retention = settings.retentionMillis(found);
         readAt = began;
         flushAt = began;
-        checkAt = began + CHECK_NANOS;
-        owner = Owner.of(found.archive(), timeline);
-        requireCluster(now);
         Point end = catalog.end();
         start = Math.max(end.index(), timeline.index());
         received = timeline.index() == start
                 ? timeline.last()
                 : LogPoint.newBuilder().setIndex(start).build();
-        segments = new SegmentWriter(store, owner, new Point(start, end.revision(), end.time()));
+        segments = new SegmentWriter(store, destination, owner, new Point(start, end.revision(), end.time()));
         hashes = new Hashes(end.index() == 0 ? null : timeline.hash(), clock);
         if (end.index() == 0) {
-            moveTo(now, Continuity.find(source, now));
+            moveTo(opened.position(), Continuity.find(source, opened.position()));
         } else {
             storedUntil = timeline.completeUntil();
             resume(catalog, timeline);
         }
-        log.accept("the retention is " + ClockError.describe(retention));
+        log.accept("the retention is " + ClockError.describe(retention)
+                + (owner.key() == null ? "" : "; encrypting with the key " + owner.keyId()));
     }
 
-    /** Goes on from the newest base, unless a file after it is lost. */
+    /** Goes on from the newest base, unless a file after it is lost, or it has another key. */
     private void resume(Catalog catalog, Timeline timeline) throws IOException {
         Optional<ArchiveFile> last = catalog.segmentWith(start);
         try {
             lastRequest = Continuity.stored(store, catalog, timeline, start);
-            if (last.isPresent()) {
-                LogSegment segment = Segments.read(store, last.get());
-                received = segment.getBatches(segment.getBatchesCount() - 1).getLast();
+            if (last.isPresent() && !Checksums.intact(store, last.get())) {
+                throw new DamagedFileException(last.get(), "it does not match its checksum");
             }
         } catch (DamagedFileException e) {
             log.accept(String.valueOf(e.getMessage()));
             return;
         }
         for (Catalog.Span span : catalog.spans()) {
-            if (span.end().index() == start) {
-                bases.resume(span.bases().get(span.bases().size() - 1));
+            ArchiveFile base = span.bases().get(span.bases().size() - 1);
+            if (span.end().index() == start && base.key().equals(owner.keyId())) {
+                bases.resume(base);
             } else if (span.damaged()) {
                 log.accept(span.hole());
             }
@@ -151,17 +146,11 @@ final class Follower {
     }
 
     private void requireCluster(ReadLogResponse response) throws RefusedException {
-        long cluster = clusterOf(response);
-        if (cluster != owner.clusterId() && cluster != settings.acceptedCluster()) {
-            throw new RefusedException("the archive is of cluster " + Long.toHexString(owner.clusterId()) + ", but "
-                    + source.endpoint() + " is in cluster " + Long.toHexString(cluster)
-                    + "; give each cluster a directory of its own, or if it was restored from the first, run"
-                    + " 'quoin archive run' with --accept-cluster=" + Long.toHexString(cluster));
-        }
+        Opening.requireCluster(owner.clusterId(), response, source, settings);
     }
 
     /** Returns whether there is more to read at once. */
-    boolean advance() throws IOException, InterruptedException {
+    boolean advance(Pruner pruner) throws IOException, InterruptedException {
         if (reachable) {
             pruner.pruneIfDue(manifest, retention);
         }
@@ -269,21 +258,9 @@ final class Follower {
 
     /** Requests a new base if the newest one, or a segment after it, has been deleted. */
     private void checkIfDue() throws IOException {
-        ArchiveFile base = bases.newest();
-        if (base == null || clock.nanos() - checkAt < 0) {
-            return;
-        }
-        checkAt = clock.nanos() + CHECK_NANOS;
-        Catalog catalog = Catalog.read(store);
-        if (catalog.manifest().isEmpty()) {
-            flush(true);
-        }
-        Optional<Catalog.Span> span = catalog.spans().stream()
-                .filter(any -> any.bases().contains(base))
-                .findAny();
-        if (span.isEmpty() || span.get().damaged()) {
-            log.accept(span.map(Catalog.Span::hole).orElse(base.name() + " is missing")
-                    + "; going on from a new base snapshot");
+        Optional<String> loss = inspections.lossIfDue(bases.newest());
+        if (loss.isPresent()) {
+            log.accept(loss.get() + "; going on from a new base snapshot");
             start = received.getIndex();
             bases.newest(null);
             hashes.reset();
@@ -302,8 +279,9 @@ final class Follower {
         ArchiveFile gap = owner.file(
                 Kind.GAP,
                 received.getIndex() + 1,
-                new Point(next, now.getBatch().getRevision(), now.getCompleteUntil()));
-        store.put(gap.name(), InputStream.nullInputStream(), 0);
+                new Point(next, now.getBatch().getRevision(), now.getCompleteUntil()),
+                request);
+        store.put(gap.name(), InputStream.nullInputStream());
         log.accept("gap: the cluster no longer has entries " + gap.first() + " to " + gap.last()
                 + "; going on from a new base snapshot");
         gaps++;
@@ -322,7 +300,7 @@ final class Follower {
         manifest.write(store, before -> before.with(next));
         log.accept("warning: " + reason + "; beginning timeline " + next.number()
                 + " with a new base snapshot. Timeline " + owner.timeline() + " stays restorable");
-        owner = Owner.of(owner.archive(), next);
+        owner = owner.in(next);
         hashes = new Hashes(null, clock);
         bases.discardAfter(-1);
         receivedUntil = 0;
@@ -338,34 +316,41 @@ final class Follower {
         proven = MemberTerm.of(position);
         start = received.getIndex();
         segments = new SegmentWriter(
-                store, owner, new Point(start, position.getBatch().getRevision(), 0));
+                store, destination, owner, new Point(start, position.getBatch().getRevision(), 0));
         bases.newest(null);
     }
 
     /**
      * Stores all that was read.
      *
-     * @param always whether to write the manifest even if nothing but time has passed
+     * @param last whether the archiver may not read on from here. A bucket then gets the time until which the cluster was idle,
+     *     which a directory gets every time.
      */
-    void flush(boolean always) throws IOException {
-        segments.flush();
+    void flush(boolean last) throws IOException {
+        segments.flush(lastRequest);
         if (hashIndex != 0) {
             hashes.accept();
             hashIndex = 0;
         }
         long until = receivedUntil > 0 ? receivedUntil : storedUntil;
         Manifest before = manifest.get();
-        if (always || !progress(before.current().completeUntil()).apply(before).equals(before)) {
-            manifest.write(store, progress(until));
+        boolean quiet = store.isBucket() && reachable && !last;
+        long compared = quiet ? before.current().completeUntil() : until;
+        if (!progress(compared, quiet).apply(before).equals(before)) {
+            manifest.write(store, progress(until, quiet));
         }
         storedUntil = until;
         flushAt = clock.nanos() + FLUSH_NANOS;
+        segments.mergeIfDue();
     }
 
-    private UnaryOperator<Manifest> progress(long until) {
+    private UnaryOperator<Manifest> progress(long until, boolean quiet) {
         ArchiveFile base = bases.newest();
         return before -> (before.hadBase() || base == null ? before : before.withOldest(base.position()))
-                .with(before.current().reaching(received, lastRequest, until, hashes.recorded()))
+                .with(before.timeline(owner.timeline())
+                        .orElseThrow()
+                        .reaching(received, lastRequest, until, hashes.recorded()))
+                .withWriter(before.writer().with(owner.keyId(), quiet))
                 .withRetention(retention)
                 .withClockErrors(clocks.errors());
     }

@@ -5,8 +5,11 @@ import dev.quoin.client.Client;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,16 @@ final class LogSource implements AutoCloseable {
 
     /** {@code COMPACTED} only if no member that answers has the next entry. */
     ReadLogResponse read(ReadLogRequest request) throws IOException {
+        return read(ArchiveGrpc.getReadLogMethod(), request);
+    }
+
+    /** As {@link #read}, but the entries have only the IDs of their requests. */
+    ReadLogResponse readIds(ReadLogRequest request) throws IOException {
+        return read(RequestIds.READ_LOG, request);
+    }
+
+    private ReadLogResponse read(MethodDescriptor<ReadLogRequest, ReadLogResponse> method, ReadLogRequest request)
+            throws IOException {
         List<String> failures = new ArrayList<>();
         ReadLogResponse compacted = null;
         int first = current;
@@ -45,7 +58,7 @@ final class LogSource implements AutoCloseable {
         for (int i = 0; i < members.size(); i++) {
             int asked = (first + i) % members.size();
             try {
-                ReadLogResponse response = read(members.get(asked), request);
+                ReadLogResponse response = call(members.get(asked), method, request);
                 answered = true;
                 if (response.getState() != ReadLogResponse.State.COMPACTED) {
                     current = asked;
@@ -77,19 +90,23 @@ final class LogSource implements AutoCloseable {
         return now;
     }
 
-    /** Asks no other member. */
-    ReadLogResponse readCurrent(ReadLogRequest request) throws IOException {
+    /** As {@link #readIds}, but asks no other member. */
+    ReadLogResponse readIdsFromCurrent(ReadLogRequest request) throws IOException {
         try {
-            return read(member(), request);
+            return call(member(), RequestIds.READ_LOG, request);
         } catch (StatusRuntimeException e) {
             throw new IOException("cannot read the log: " + endpoint() + ": " + reason(e), e);
         }
     }
 
     static ReadLogResponse read(Client member, ReadLogRequest request) {
-        return ArchiveGrpc.newBlockingStub(member.channel())
-                .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
-                .readLog(request);
+        return call(member, ArchiveGrpc.getReadLogMethod(), request);
+    }
+
+    private static ReadLogResponse call(
+            Client member, MethodDescriptor<ReadLogRequest, ReadLogResponse> method, ReadLogRequest request) {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        return ClientCalls.blockingUnaryCall(member.channel(), method, options, request);
     }
 
     private static boolean isRefusal(Status.Code code) {

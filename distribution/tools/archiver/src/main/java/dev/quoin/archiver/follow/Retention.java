@@ -4,9 +4,10 @@ import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Checksums;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Position;
-import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Timeline;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import java.util.function.IntPredicate;
  * uptime, never by a wall clock.
  *
  * @param kept the base with which the archive begins without them
- * @param expired bases first: a base without its segments would look damaged
+ * @param expired superseded files first, which would count again without the log that overlaps them; then bases, which would look
+ *     damaged without their segments
  */
 public record Retention(ArchiveFile kept, List<ArchiveFile> expired) {
 
@@ -53,7 +55,7 @@ public record Retention(ArchiveFile kept, List<ArchiveFile> expired) {
             throws IOException {
         for (int i = bases.size() - 1; i >= 0; i--) {
             if (eligible.test(i)) {
-                if (i == 0 || Snapshots.intact(store, bases.get(i))) {
+                if (i == 0 || Checksums.intact(store, bases.get(i))) {
                     return i;
                 }
                 log.accept(bases.get(i).name() + " is damaged; keeping the base before it");
@@ -68,7 +70,8 @@ public record Retention(ArchiveFile kept, List<ArchiveFile> expired) {
         }
         List<ArchiveFile> bases = catalog.all(Kind.BASE);
         ArchiveFile kept = bases.get(first);
-        List<ArchiveFile> expired = new ArrayList<>(bases.subList(0, first));
+        List<ArchiveFile> expired = new ArrayList<>(catalog.superseded());
+        expired.addAll(bases.subList(0, first));
         for (Kind kind : List.of(Kind.LOG, Kind.GAP)) {
             catalog.all(kind).stream()
                     .filter(file -> file.position().compareTo(kept.position()) <= 0)
@@ -77,16 +80,26 @@ public record Retention(ArchiveFile kept, List<ArchiveFile> expired) {
         return Optional.of(new Retention(kept, expired));
     }
 
-    /** Deletes the files of an archive that no archiver is writing to. */
-    public void prune(ArchiveStore store, Manifest manifest) throws IOException {
-        prune(store, new ManifestWriter(manifest, manifest::uptime));
+    /** Deletes the files of a bucket, or of a directory that no archiver is writing to. */
+    public void prune(ArchiveStore store) throws IOException {
+        prune(
+                store,
+                new ManifestWriter(Manifest.readVersioned(store)
+                        .orElseThrow(() -> new RefusedException(Manifest.NAME + " is missing"))));
     }
 
-    /** The manifest is written first, so that an expired base never looks lost. On a full disk it is written last. */
+    /**
+     * The manifest is written first, so that an expired base never looks lost, and an archiver that was replaced deletes nothing.
+     * On a full disk it is written last.
+     */
     void prune(ArchiveStore store, ManifestWriter manifest) throws IOException {
+        if (expired.isEmpty() && kept.position().equals(manifest.get().oldest())) {
+            return;
+        }
         try {
             record(store, manifest);
         } catch (IOException full) {
+            manifest.refresh(store);
             delete(store);
             record(store, manifest);
             return;
@@ -95,7 +108,7 @@ public record Retention(ArchiveFile kept, List<ArchiveFile> expired) {
     }
 
     private void record(ArchiveStore store, ManifestWriter manifest) throws IOException {
-        manifest.update(store, before -> before.withOldest(kept.position()));
+        manifest.write(store, before -> before.withOldest(kept.position()));
     }
 
     private void delete(ArchiveStore store) throws IOException {

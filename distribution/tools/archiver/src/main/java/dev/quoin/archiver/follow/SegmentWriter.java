@@ -6,12 +6,16 @@ import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Segments;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogSegment;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Collects batches into segments, and merges small segments so that their number follows the size of the log. One thread. */
 final class SegmentWriter {
@@ -19,9 +23,13 @@ final class SegmentWriter {
     /** Before compression. */
     static final int SEGMENT_BYTES = 8 << 20;
 
+    /** A segment of this size is encoded through a file instead of the heap, and is not merged. */
+    private static final int LARGE_BYTES = SEGMENT_BYTES / 2;
+
     static final int PARTS_MAX = 100;
 
     private final ArchiveStore store;
+    private final Destination destination;
     private final Owner owner;
     private final LogSegment.Builder pending = LogSegment.newBuilder();
     private long pendingBytes;
@@ -35,8 +43,9 @@ final class SegmentWriter {
     private long mergedBytes;
 
     /** @param start the state before the first entry that will be added */
-    SegmentWriter(ArchiveStore store, Owner owner, Point start) {
+    SegmentWriter(ArchiveStore store, Destination destination, Owner owner, Point start) {
         this.store = store;
+        this.destination = destination;
         this.owner = owner;
         pending.setClusterId(owner.clusterId());
         received = start;
@@ -67,43 +76,73 @@ final class SegmentWriter {
         return stored;
     }
 
-    /** Stores what was added. After a failure it can be called again. */
-    void flush() throws IOException {
+    /**
+     * Stores what was added. After a failure it can be called again.
+     *
+     * @param request the last one up to the last entry
+     */
+    void flush(Timeline.@Nullable Request request) throws IOException {
         if (pendingBytes == 0) {
             return;
         }
-        byte[] encoded = Segments.encode(pending.build());
-        ArchiveFile file = owner.file(ArchiveFile.Kind.LOG, stored.index() + 1, received);
-        store.put(file.name(), new ByteArrayInputStream(encoded), encoded.length);
-        long bytes = pendingBytes;
+        ArchiveFile file = owner.file(ArchiveFile.Kind.LOG, stored.index() + 1, received, request);
+        if (pendingBytes >= LARGE_BYTES) {
+            putThroughFile(file);
+        } else {
+            ByteString encoded = UnsafeByteOperations.unsafeWrap(Segments.encode(pending.build()));
+            owner.put(store, file, encoded.newInput());
+            if (!partsReachTheEnd()) {
+                forgetParts();
+            }
+            parts.add(file);
+            merged = merged.concat(encoded);
+            mergedBytes += pendingBytes;
+        }
         stored = received;
         pending.clearBatches();
         pendingBytes = 0;
-        if (bytes >= SEGMENT_BYTES / 8) {
-            merge();
-        } else {
-            parts.add(file);
-            merged = merged.concat(UnsafeByteOperations.unsafeWrap(encoded));
-            mergedBytes += bytes;
-            if (parts.size() >= PARTS_MAX || mergedBytes >= SEGMENT_BYTES) {
-                merge();
+    }
+
+    private void putThroughFile(ArchiveFile file) throws IOException {
+        Path encoded = destination.newFile();
+        try {
+            Segments.encode(pending.build(), Files.newOutputStream(encoded));
+            try (InputStream content = Files.newInputStream(encoded)) {
+                owner.put(store, file, content);
             }
+        } finally {
+            Files.deleteIfExists(encoded);
         }
     }
 
-    private void merge() throws IOException {
+    /**
+     * Call it only once the manifest names the last segment. An archiver that takes over then finds all the parts, and so
+     * does not ignore the file that replaces them.
+     */
+    void mergeIfDue() throws IOException {
+        if (partsReachTheEnd() && parts.size() < PARTS_MAX && mergedBytes < SEGMENT_BYTES) {
+            return;
+        }
         List<ArchiveFile> small = List.copyOf(parts);
         ByteString content = merged;
-        parts.clear();
-        merged = ByteString.EMPTY;
-        mergedBytes = 0;
+        forgetParts();
         if (small.size() > 1) {
             ArchiveFile last = small.get(small.size() - 1);
-            ArchiveFile whole = owner.file(ArchiveFile.Kind.LOG, small.get(0).first(), last.end());
-            store.put(whole.name(), content.newInput(), content.size());
+            ArchiveFile whole = owner.file(ArchiveFile.Kind.LOG, small.get(0).first(), last.end(), last.request());
+            owner.put(store, whole, content.newInput());
             for (ArchiveFile part : small) {
                 store.delete(part.name());
             }
         }
+    }
+
+    private boolean partsReachTheEnd() {
+        return parts.isEmpty() || parts.get(parts.size() - 1).last() == stored.index();
+    }
+
+    private void forgetParts() {
+        parts.clear();
+        merged = ByteString.EMPTY;
+        mergedBytes = 0;
     }
 }

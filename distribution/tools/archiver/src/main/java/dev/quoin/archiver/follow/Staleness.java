@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Tells a stuck archiver from an idle cluster. Neither writes to the archive, so only the cluster knows. */
+/** Tells a stuck archiver from an idle cluster. Neither writes to a bucket, so only the cluster knows. */
 public final class Staleness {
 
     private Staleness() {}
@@ -38,7 +38,7 @@ public final class Staleness {
     }
 
     private static Optional<String> ask(LogSource source, Timeline timeline, Duration maxAge) throws IOException {
-        ReadLogResponse next = source.read(
+        ReadLogResponse next = source.readIds(
                 ReadLogRequest.newBuilder().setAfter(timeline.last()).build());
         if (!Long.toHexString(next.getHeader().getClusterId()).equals(timeline.clusterId())) {
             throw new IOException(source.endpoint() + " is in another cluster");

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 record PointSearch(Target target, Catalog timeline, Span span) {
 
     /** Throws if no timeline has the target, or if several do and it names none. */
-    static PointSearch of(Catalog catalog, Target target) throws RefusedException {
+    static PointSearch of(Catalog catalog, Target target, long now) throws RefusedException {
         List<Catalog> timelines = catalog.timelines();
         if (target.timeline() != 0) {
             timelines = List.of(timeline(catalog, target.timeline()));
@@ -30,6 +30,12 @@ record PointSearch(Target target, Catalog timeline, Span span) {
                     + "; choose one with --timeline ('quoin archive list' shows them)");
         }
         if (found.isEmpty()) {
+            Optional<PointSearch> idle = timelines.stream()
+                    .flatMap(timeline -> whileIdle(timeline, target, now).stream())
+                    .findAny();
+            if (idle.isPresent()) {
+                return idle.get();
+            }
             boolean several = catalog.newest() > 1;
             throw new RefusedException("cannot restore " + target + ": "
                     + timelines.stream()
@@ -60,6 +66,17 @@ record PointSearch(Target target, Catalog timeline, Span span) {
                         ? span.hole().isEmpty()
                         : begun(span, target) && target.compare(span.end()) >= 0)
                 .reduce((earlier, later) -> later)
+                .map(span -> new PointSearch(target, timeline, span));
+    }
+
+    /** The end of the archive, for a past time after it, unless the archiver has recorded that it stopped following the cluster. */
+    private static Optional<PointSearch> whileIdle(Catalog timeline, Target target, long now) {
+        boolean following = timeline.number() == timeline.newest()
+                && timeline.manifest().filter(it -> it.writer().quiet()).isPresent();
+        return timeline.spans().stream()
+                .filter(span -> following && target.kind() == Target.Kind.TIME && target.value() <= now)
+                .filter(span -> span.hole().isEmpty() && begun(span, target))
+                .findAny()
                 .map(span -> new PointSearch(target, timeline, span));
     }
 
@@ -108,6 +125,12 @@ record PointSearch(Target target, Catalog timeline, Span span) {
         if (target.timeline() == 0 && timeline.number() != timeline.newest()) {
             warnings.add(target + " is in timeline " + timeline.number() + ", which has ended"
                     + timeline.ending().map(reason -> ": " + reason).orElse(""));
+        }
+        if (target.kind() == Target.Kind.TIME && target.compare(span.end()) < 0) {
+            warnings.add("the archive ends with " + span.end() + ", "
+                    + ClockError.describe(target.value() - span.end().time())
+                    + " before the time to restore. That is the state to restore if the cluster was idle, but lacks the"
+                    + " later writes if the archiver was stuck or killed");
         }
         if (target.kind() == Target.Kind.TIME) {
             timeline.clockError(target.value())

@@ -1,8 +1,10 @@
 package dev.quoin.archiver.replay;
 
 import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
@@ -17,16 +19,17 @@ import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.env.SystemClock;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogEntry;
 import dev.quoin.rpc.archive.LogSegment;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -35,6 +38,8 @@ import java.util.function.LongConsumer;
 public final class Restorer {
 
     private final ArchiveStore store;
+    private final PrivateKeys keys;
+    private final Clock clock;
     private final Scratch scratch;
     private final Steps steps;
     private Catalog catalog;
@@ -46,8 +51,21 @@ public final class Restorer {
         void applied(Replica replica, InternalRaftRequest request, boolean wrote) throws IOException;
     }
 
+    /** For an archive that is not encrypted. */
     public Restorer(ArchiveStore store, Scratch scratch, Steps steps) throws IOException {
+        this(store, PrivateKeys.NONE, scratch, steps);
+    }
+
+    public Restorer(ArchiveStore store, PrivateKeys keys, Scratch scratch, Steps steps) throws IOException {
+        this(store, keys, scratch, steps, new SystemClock());
+    }
+
+    /** @param clock tells whether a time is in the future */
+    public Restorer(ArchiveStore store, PrivateKeys keys, Scratch scratch, Steps steps, Clock clock)
+            throws IOException {
         this.store = store;
+        this.keys = keys;
+        this.clock = clock;
         this.scratch = scratch;
         this.steps = steps;
         this.catalog = catalog(store, steps);
@@ -95,7 +113,7 @@ public final class Restorer {
 
     /** The caller closes the result. */
     public Replica restore(Target target) throws IOException {
-        PointSearch found = PointSearch.of(catalog, target);
+        PointSearch found = PointSearch.of(catalog, target, clock.wallMillis());
         catalog = found.timeline();
         found.warnings().forEach(steps::warn);
         Span span = found.span();
@@ -164,11 +182,11 @@ public final class Restorer {
     BackendSnapshot fetch(ArchiveFile base) throws IOException {
         Path file = scratch.resolve("base.db");
         steps.begin("Reading " + base.name(), 0);
-        try (InputStream content = store.get(base.name())) {
-            Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
-            if (!Snapshots.describe(file, base.time(), base.archive())
-                    .storedIn(base.timeline(), base.uptime())
-                    .equals(base)) {
+        try (OutputStream content = Files.newOutputStream(file)) {
+            keys.copy(store, base, content);
+        }
+        try {
+            if (!Snapshots.describe(file, base.time(), base.archive()).end().equals(base.end())) {
                 throw new DamagedFileException(base, "it holds another state than its name says");
             }
             return Snapshots.read(file);
@@ -231,10 +249,17 @@ public final class Restorer {
         }
     }
 
+    /** Reads and checks all of a segment. */
+    LogSegment segment(ArchiveFile file) throws IOException {
+        ByteArrayOutputStream encoded = new ByteArrayOutputStream();
+        keys.copy(store, file, encoded);
+        return Segments.decode(file, encoded.toByteArray());
+    }
+
     private LogSegment read(long index) throws IOException {
         ArchiveFile file = catalog.segmentWith(index)
                 .orElseThrow(() -> new FileNotFoundException("the segment with entry " + index + " is missing"));
-        LogSegment segment = Segments.read(store, file);
+        LogSegment segment = segment(file);
         String cluster = Long.toHexString(segment.getClusterId());
         if (!catalog.recorded().map(Timeline::clusterId).orElse(cluster).equals(cluster)) {
             throw new DamagedFileException(file, "it is of cluster " + cluster);

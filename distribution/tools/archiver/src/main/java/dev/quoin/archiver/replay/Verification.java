@@ -2,6 +2,7 @@ package dev.quoin.archiver.replay;
 
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
@@ -11,7 +12,6 @@ import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
-import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.archiver.store.Timeline;
 import java.io.FileNotFoundException;
@@ -41,8 +41,9 @@ public final class Verification {
     private Verification() {}
 
     /** Restores the given timeline, or the newest for 0. */
-    public static Result run(ArchiveStore store, int timeline, Scratch scratch, Steps steps) throws IOException {
-        Restorer restorer = new Restorer(store, scratch, steps);
+    public static Result run(ArchiveStore store, PrivateKeys keys, int timeline, Scratch scratch, Steps steps)
+            throws IOException {
+        Restorer restorer = new Restorer(store, keys, scratch, steps);
         Verification verification = new Verification();
         verification.checkFiles(store, restorer, steps);
         try {
@@ -77,7 +78,7 @@ public final class Verification {
                     if (kind == Kind.BASE) {
                         restorer.fetch(files.get(i)).close();
                     } else {
-                        Segments.read(store, files.get(i));
+                        restorer.segment(files.get(i));
                     }
                 } catch (DamagedFileException e) {
                     problems.add(String.valueOf(e.getMessage()));

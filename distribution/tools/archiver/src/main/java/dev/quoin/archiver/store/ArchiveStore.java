@@ -1,22 +1,62 @@
 package dev.quoin.archiver.store;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** A flat set of files, in a directory or an object store. One thread at a time. */
+/** The files of a directory or a bucket. One thread at a time. Messages of failures hold no credentials. */
 public interface ArchiveStore extends AutoCloseable {
 
+    /** The version of a file that does not exist, and of every file outside a bucket. */
+    String NO_VERSION = "";
+
+    /** The content of a file, which the caller closes, and the version that {@link #replace} compares. */
+    record Versioned(InputStream content, String version) {}
+
     /** Stores all of the content durably, or changes nothing. */
-    void put(String name, InputStream content, long size) throws IOException;
+    void put(String name, InputStream content) throws IOException;
 
     /** Throws {@link java.io.FileNotFoundException} if there is no such file. */
     InputStream get(String name) throws IOException;
 
-    List<String> list() throws IOException;
+    /** Passes on the names that start with the prefix. Those with a slash after the prefix may be left out. */
+    void list(String prefix, Consumer<String> each) throws IOException;
+
+    default List<String> list(String prefix) throws IOException {
+        List<String> names = new ArrayList<>();
+        list(prefix, names::add);
+        return names;
+    }
+
+    default List<String> list() throws IOException {
+        return list("");
+    }
 
     /** A missing file is no error. */
     void delete(String name) throws IOException;
+
+    /** A bucket charges for each write, and has conditional writes in place of a lock. */
+    default boolean isBucket() {
+        return false;
+    }
+
+    /** As {@link #get}. */
+    default Versioned getVersioned(String name) throws IOException {
+        return new Versioned(get(name), NO_VERSION);
+    }
+
+    /**
+     * Stores a small file, and returns its new version.
+     *
+     * @throws ConflictException if the file is in a bucket, and does not have the given version
+     */
+    default String replace(String name, byte[] content, String version) throws IOException {
+        put(name, new ByteArrayInputStream(content));
+        return NO_VERSION;
+    }
 
     @Override
     default void close() {}

@@ -1,18 +1,24 @@
 package dev.quoin.archiver.store;
 
+import com.google.common.collect.Lists;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +34,10 @@ public final class Catalog {
 
     private final List<ArchiveFile> foreign;
 
+    private final List<ArchiveFile> superseded;
+
     /** By first index. After an interrupted merge several hold one entry. */
-    private final NavigableMap<Long, ArchiveFile> segments = new TreeMap<>();
+    private final List<ArchiveFile> segments = new ArrayList<>();
 
     /**
      * Points without a hole between them.
@@ -44,16 +52,22 @@ public final class Catalog {
         }
     }
 
-    private Catalog(@Nullable Manifest manifest, List<ArchiveFile> all, List<ArchiveFile> foreign, int number) {
+    private Catalog(
+            @Nullable Manifest manifest,
+            List<ArchiveFile> all,
+            List<ArchiveFile> foreign,
+            List<ArchiveFile> superseded,
+            int number) {
         this.manifest = manifest;
         this.all = all;
         this.foreign = foreign;
+        this.superseded = superseded;
         this.number = number;
         files = all.stream().filter(file -> file.timeline() == number).toList();
         long covered = 0;
         for (ArchiveFile segment : files(Kind.LOG)) {
             if (segment.last() > covered) {
-                segments.put(segment.first(), segment);
+                segments.add(segment);
                 covered = segment.last();
             }
         }
@@ -61,16 +75,21 @@ public final class Catalog {
 
     /** At the newest timeline. */
     public static Catalog read(ArchiveStore store) throws IOException {
+        return read(store, file -> true);
+    }
+
+    /** As if the archive had only the files that are wanted. */
+    public static Catalog read(ArchiveStore store, Predicate<ArchiveFile> wanted) throws IOException {
         // The manifest first: what it names is then in the list.
         Manifest manifest = Manifest.read(store).orElse(null);
-        List<ArchiveFile> listed = store.list().stream()
-                .flatMap(name -> ArchiveFile.parse(name).stream())
-                .sorted(Comparator.comparingInt(ArchiveFile::timeline)
-                        .thenComparingLong(ArchiveFile::first)
-                        .thenComparingLong(file -> -file.last())
-                        .thenComparingLong(ArchiveFile::uptime)
-                        .thenComparingLong(ArchiveFile::time))
-                .toList();
+        List<ArchiveFile> listed = new ArrayList<>();
+        store.list("", name -> ArchiveFile.parse(name).filter(wanted).ifPresent(listed::add));
+        listed.sort(Comparator.comparingInt(ArchiveFile::timeline)
+                .thenComparingLong(ArchiveFile::first)
+                .thenComparingLong(file -> -file.last())
+                .thenComparingInt(ArchiveFile::writer)
+                .thenComparingLong(ArchiveFile::uptime)
+                .thenComparingLong(ArchiveFile::time));
         Set<String> archives = manifest == null
                 ? listed.stream().map(ArchiveFile::archive).collect(Collectors.toSet())
                 : Set.of(manifest.archive());
@@ -78,13 +97,36 @@ public final class Catalog {
             throw new RefusedException("there are files of several archives, and no " + Manifest.NAME
                     + "; move them apart by the ID at the end of their names");
         }
-        List<ArchiveFile> own = listed.stream()
-                .filter(file -> archives.contains(file.archive()))
-                .toList();
-        List<ArchiveFile> foreign = listed.stream()
-                .filter(file -> !archives.contains(file.archive()))
-                .toList();
-        return new Catalog(manifest, own, foreign, newest(manifest, own));
+        Map<Boolean, List<ArchiveFile>> own =
+                listed.stream().collect(Collectors.partitioningBy(file -> archives.contains(file.archive())));
+        List<ArchiveFile> all = own.getOrDefault(true, List.of());
+        Set<ArchiveFile> superseded = superseded(all);
+        all.removeIf(superseded::contains);
+        return new Catalog(
+                manifest, all, own.getOrDefault(false, List.of()), List.copyOf(superseded), newest(manifest, all));
+    }
+
+    /**
+     * An archiver's log begins after every file that it found when it took over. So a file of an earlier writer that reaches into
+     * that log was stored after the takeover, and may be of another history.
+     */
+    private static Set<ArchiveFile> superseded(List<ArchiveFile> sorted) {
+        Map<Integer, NavigableMap<Integer, Long>> beginnings = new HashMap<>();
+        for (ArchiveFile file : sorted) {
+            NavigableMap<Integer, Long> byWriter = beginnings.computeIfAbsent(file.timeline(), any -> new TreeMap<>());
+            if (file.kind() != Kind.BASE && byWriter.ceilingKey(file.writer()) == null) {
+                byWriter.put(file.writer(), file.first());
+            }
+        }
+        Set<ArchiveFile> late = new HashSet<>();
+        for (ArchiveFile file : sorted) {
+            Map.Entry<Integer, Long> successor =
+                    Objects.requireNonNull(beginnings.get(file.timeline())).higherEntry(file.writer());
+            if (successor != null && file.last() >= successor.getValue()) {
+                late.add(file);
+            }
+        }
+        return late;
     }
 
     private static int newest(@Nullable Manifest manifest, List<ArchiveFile> all) {
@@ -100,7 +142,7 @@ public final class Catalog {
 
     /** The same files, at another timeline. */
     public Catalog timeline(int other) {
-        return other == number ? this : new Catalog(manifest, all, foreign, other);
+        return other == number ? this : new Catalog(manifest, all, foreign, superseded, other);
     }
 
     /** The timelines that have a base, oldest first. */
@@ -132,6 +174,22 @@ public final class Catalog {
         return all.stream().mapToLong(ArchiveFile::uptime).reduce(manifest == null ? 0 : manifest.uptime(), Math::max);
     }
 
+    /** The highest {@link Writer#number} that was stored. */
+    public int writer() {
+        return all.stream()
+                .mapToInt(ArchiveFile::writer)
+                .reduce(manifest == null ? 0 : manifest.writer().number(), Math::max);
+    }
+
+    /** The IDs of the keys with which files are encrypted, oldest first. */
+    public List<String> keys() {
+        return all.stream()
+                .map(ArchiveFile::key)
+                .filter(key -> !key.isEmpty())
+                .distinct()
+                .toList();
+    }
+
     /** The largest of the errors that put a time in doubt. */
     public Optional<ClockError> clockError(long time) {
         return manifest().stream()
@@ -157,6 +215,11 @@ public final class Catalog {
         return foreign;
     }
 
+    /** The files that an archiver stored after another had taken over, which all other methods ignore. */
+    public List<ArchiveFile> superseded() {
+        return superseded;
+    }
+
     public Optional<String> foreignWarning() {
         return foreign.stream()
                 .findFirst()
@@ -179,9 +242,9 @@ public final class Catalog {
     }
 
     public Optional<ArchiveFile> segmentWith(long index) {
-        return Optional.ofNullable(segments.floorEntry(index))
-                .map(Map.Entry::getValue)
-                .filter(segment -> segment.last() >= index);
+        int found = Collections.binarySearch(Lists.transform(segments, ArchiveFile::first), index);
+        int floor = found >= 0 ? found : -found - 2;
+        return floor < 0 ? Optional.empty() : Optional.of(segments.get(floor)).filter(it -> it.last() >= index);
     }
 
     /** Oldest first. */

@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** An archive in a directory. Its files hold every value and the password hashes, so only their owner can read them. */
@@ -36,8 +36,8 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
             lock.close();
             throw new IOException("another archiver is writing to " + directory);
         }
-        for (String name : list()) {
-            if (name.startsWith(".archive-") && name.endsWith(PART)) {
+        for (String name : list(".archive-")) {
+            if (name.endsWith(PART)) {
                 delete(name);
             }
         }
@@ -60,7 +60,7 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
     }
 
     @Override
-    public void put(String name, InputStream content, long size) throws IOException {
+    public void put(String name, InputStream content) throws IOException {
         Path part = newFile();
         try (FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE)) {
             content.transferTo(Channels.newOutputStream(out));
@@ -82,9 +82,11 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
     }
 
     @Override
-    public List<String> list() throws IOException {
+    public void list(String prefix, Consumer<String> each) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+            files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith(prefix))
+                    .forEach(each);
         } catch (NoSuchFileException e) {
             throw new RefusedException(directory + " does not exist");
         } catch (java.nio.file.NotDirectoryException e) {

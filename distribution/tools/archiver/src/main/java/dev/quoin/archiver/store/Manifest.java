@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Strings;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
-import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,24 +35,29 @@ public record Manifest(
         @Nullable Long keptFrom,
         long retention,
         long uptime,
-        List<ClockError> clockErrors) {
+        List<ClockError> clockErrors,
+        Writer writer) {
 
     private static final int FORMAT = 3;
     public static final String NAME = "archive.json";
     private static final int BYTES_MAX = 1 << 24;
     private static final Gson GSON = new Gson();
 
+    /** A manifest, and its version for {@link ArchiveStore#replace}. */
+    public record Stored(Manifest manifest, String version) {}
+
     public Manifest {
         // Gson passes null for a field that is missing.
         archive = Strings.nullToEmpty(archive);
         timelines = List.copyOf(Objects.requireNonNullElse(timelines, List.of()));
         clockErrors = List.copyOf(Objects.requireNonNullElse(clockErrors, List.of()));
+        writer = Objects.requireNonNullElse(writer, Writer.NONE);
         keptFrom = keptFrom == null || keptFrom == 0 ? null : keptFrom;
     }
 
     /** That of a new archive. */
     public static Manifest of(String archive, Timeline first) {
-        return new Manifest(FORMAT, archive, List.of(first), null, null, 0, 0, List.of());
+        return new Manifest(FORMAT, archive, List.of(first), null, null, 0, 0, List.of(), Writer.NONE);
     }
 
     /** An ID for a new archive. */
@@ -63,14 +67,23 @@ public record Manifest(
 
     /** Empty if there is none. */
     public static Optional<Manifest> read(ArchiveStore store) throws IOException {
-        String text;
-        try (InputStream in = store.get(NAME)) {
-            text = new String(in.readNBytes(BYTES_MAX), UTF_8);
+        return readVersioned(store).map(Stored::manifest);
+    }
+
+    /** Empty if there is none. */
+    public static Optional<Stored> readVersioned(ArchiveStore store) throws IOException {
+        ArchiveStore.Versioned file;
+        try {
+            file = store.getVersioned(NAME);
         } catch (FileNotFoundException e) {
             return Optional.empty();
         }
+        String text;
+        try (InputStream in = file.content()) {
+            text = new String(in.readNBytes(BYTES_MAX), UTF_8);
+        }
         try {
-            return Optional.of(parse(text));
+            return Optional.of(new Stored(parse(text), file.version()));
         } catch (RuntimeException e) {
             // Gson wraps what a record's constructor throws in a plain RuntimeException.
             throw new RefusedException(NAME + " is damaged; delete it, and the other files can still be restored");
@@ -98,9 +111,8 @@ public record Manifest(
         return manifest;
     }
 
-    public void write(ArchiveStore store) throws IOException {
-        byte[] bytes = (GSON.toJson(this) + "\n").getBytes(UTF_8);
-        store.put(NAME, new ByteArrayInputStream(bytes), bytes.length);
+    public byte[] encode() {
+        return (GSON.toJson(this) + "\n").getBytes(UTF_8);
     }
 
     public Timeline current() {
@@ -126,7 +138,7 @@ public record Manifest(
         List<Timeline> all = Stream.concat(
                         timelines.stream().filter(each -> each.number() < current.number()), Stream.of(current))
                 .toList();
-        return new Manifest(FORMAT, archive, all, oldest, keptFrom, retention, uptime, clockErrors);
+        return new Manifest(FORMAT, archive, all, oldest, keptFrom, retention, uptime, clockErrors, writer);
     }
 
     /** Forgets the timelines before the position. */
@@ -135,18 +147,22 @@ public record Manifest(
                 .filter(each ->
                         each.number() >= Math.min(base.timeline(), current().number()))
                 .toList();
-        return new Manifest(FORMAT, archive, kept, base, null, retention, uptime, clockErrors);
+        return new Manifest(FORMAT, archive, kept, base, null, retention, uptime, clockErrors, writer);
     }
 
     public Manifest withRetention(long millis) {
-        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, millis, uptime, clockErrors);
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, millis, uptime, clockErrors, writer);
     }
 
     public Manifest withUptime(long millis) {
-        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, millis, clockErrors);
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, millis, clockErrors, writer);
     }
 
     public Manifest withClockErrors(List<ClockError> errors) {
-        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, uptime, errors);
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, uptime, errors, writer);
+    }
+
+    public Manifest withWriter(Writer next) {
+        return new Manifest(FORMAT, archive, timelines, oldest, keptFrom, retention, uptime, clockErrors, next);
     }
 }

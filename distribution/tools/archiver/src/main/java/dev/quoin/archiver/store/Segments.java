@@ -25,20 +25,29 @@ public final class Segments {
 
     public static byte[] encode(LogSegment segment) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (OutputStream gzip = new FastGzip(bytes)) {
+        encode(segment, bytes);
+        return bytes.toByteArray();
+    }
+
+    /** Closes the target. */
+    public static void encode(LogSegment segment, OutputStream target) throws IOException {
+        try (target;
+                OutputStream gzip = new FastGzip(target)) {
             CodedOutputStream out = CodedOutputStream.newInstance(gzip, BUFFER_BYTES);
             segment.writeTo(out);
             out.flush();
         }
-        return bytes.toByteArray();
     }
 
-    /** Reads and checks all of a segment. */
+    /** Reads and checks all of a segment that is not encrypted. */
     public static LogSegment read(ArchiveStore store, ArchiveFile file) throws IOException {
-        byte[] stored;
         try (InputStream in = store.get(file.name())) {
-            stored = in.readNBytes(BYTES_MAX);
+            return decode(file, in.readNBytes(BYTES_MAX));
         }
+    }
+
+    /** Also compares the entries with the name of the file. */
+    public static LogSegment decode(ArchiveFile file, byte[] stored) throws DamagedFileException {
         LogSegment segment;
         try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(stored), BUFFER_BYTES)) {
             segment = LogSegment.parseFrom(gzip.readNBytes(BYTES_MAX));

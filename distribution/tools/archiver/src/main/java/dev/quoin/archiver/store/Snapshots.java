@@ -2,7 +2,6 @@ package dev.quoin.archiver.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
 import dev.quoin.api.backend.BackendSnapshot;
@@ -15,17 +14,14 @@ import dev.quoin.env.LocalDisk;
 import dev.quoin.snapshot.BboltImages;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /** Snapshot files, as {@code etcdctl snapshot save} writes them. */
 public final class Snapshots {
 
-    private static final int DIGEST_BYTES = 32;
     private static final DatabaseImages IMAGES = new BboltImages(new LocalDisk());
 
     private Snapshots() {}
@@ -48,26 +44,6 @@ public final class Snapshots {
             long index = number(database, "consistent_index");
             return new ArchiveFile(ArchiveFile.Kind.BASE, index, index, revision, time, archive);
         }
-    }
-
-    /** Whether a base ends with the SHA-256 of the bytes before it. It needs no local copy. */
-    public static boolean intact(ArchiveStore store, ArchiveFile base) throws IOException {
-        try (InputStream content = store.get(base.name())) {
-            return endsWithItsDigest(content);
-        }
-    }
-
-    private static boolean endsWithItsDigest(InputStream content) throws IOException {
-        Hasher hasher = Hashing.sha256().newHasher();
-        byte[] buffer = new byte[DIGEST_BYTES + (1 << 16)];
-        if (content.readNBytes(buffer, 0, DIGEST_BYTES) < DIGEST_BYTES) {
-            return false;
-        }
-        for (int read; (read = content.read(buffer, DIGEST_BYTES, buffer.length - DIGEST_BYTES)) >= 0; ) {
-            hasher.putBytes(buffer, 0, read);
-            System.arraycopy(buffer, read, buffer, 0, DIGEST_BYTES);
-        }
-        return Arrays.equals(hasher.hash().asBytes(), Arrays.copyOf(buffer, DIGEST_BYTES));
     }
 
     private static long number(BackendSnapshot database, String name) throws IOException {

@@ -9,20 +9,27 @@ import dev.quoin.archiver.store.Position;
 import dev.quoin.itests.support.Seeded;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Through forced clusters, restores, gaps, kills, wrong clocks and a full disk, every restore equals what its timeline held, and
- * nothing within the retention is deleted.
+ * Through forced clusters, restores, gaps, kills, wrong clocks, a full disk, a failing store, new keys and a second archiver, every
+ * restore equals what its timeline held, and nothing within the retention is deleted.
  */
 class ArchiverSimulationTest {
 
     private static final Duration RETENTION = Duration.ofDays(7);
     private static final Duration BASE_INTERVAL = Duration.ofDays(1);
     private static final int ROUNDS = 16;
+
+    private Archiver.Settings settings = new Archiver.Settings(BASE_INTERVAL, RETENTION);
+
+    /** The archivers that were paused when another was started. */
+    private final List<Archiver.Run> replaced = new ArrayList<>();
 
     /** @param time when it was last seen to be the newest point */
     private record Held(Map<String, String> keys, long time) {}
@@ -32,8 +39,12 @@ class ArchiverSimulationTest {
         Random random = new Random(seed);
         Map<Position, Held> points = new TreeMap<>();
         try (Simulation simulation = new Simulation(directory)) {
-            simulation.start(new Archiver.Settings(BASE_INTERVAL, RETENTION));
+            simulation.store.bucket = seed % 2 == 0;
+            settings = new Archiver.Settings(BASE_INTERVAL, RETENTION)
+                    .encryptedWith(seed / 2 % 2 == 0 ? null : simulation.rotateKey());
+            simulation.start(settings);
             simulation.settle();
+            settings = new Archiver.Settings(BASE_INTERVAL, null).encryptedWith(settings.key());
             for (int round = 0; round < ROUNDS; round++) {
                 int before = simulation.state().timeline();
                 boolean rewritten = false;
@@ -41,8 +52,13 @@ class ArchiverSimulationTest {
                     rewritten |= event(simulation, random);
                     simulation.steps(random.nextInt(3) * random.nextInt(5));
                 }
-                simulation.full = false;
+                simulation.store.full = false;
+                simulation.store.failures = null;
                 simulation.settle();
+                for (Archiver.Run run : replaced) {
+                    simulation.assertFenced(run);
+                }
+                replaced.clear();
                 int timeline = simulation.state().timeline();
                 assertThat(rewritten || timeline == before)
                         .as("a timeline needs a cause: %s", simulation.messages)
@@ -70,10 +86,10 @@ class ArchiverSimulationTest {
     }
 
     /** Returns whether the cluster's history was rewritten. */
-    private static boolean event(Simulation simulation, Random random) throws Exception {
+    private boolean event(Simulation simulation, Random random) throws Exception {
         SimulatedCluster cluster = simulation.cluster;
         long offset = Duration.ofDays(random.nextInt(3) - 1).toMillis() * random.nextInt(400);
-        int event = random.nextInt(14);
+        int event = random.nextInt(20);
         switch (event) {
             case 0, 1 -> cluster.force(random.nextInt(4));
             case 2 -> cluster.restore(random.nextInt(6), 7);
@@ -81,14 +97,26 @@ class ArchiverSimulationTest {
             case 4 -> cluster.login();
             case 5 -> cluster.clockOffset(offset);
             case 6 -> simulation.clockOffset = offset;
-            case 7 -> simulation.full = true;
-            case 8 -> simulation.start(new Archiver.Settings(BASE_INTERVAL, null));
+            case 7 -> simulation.store.full = true;
+            case 8 -> simulation.start(settings);
             case 9 -> {
                 cluster.put("dropped");
                 cluster.put("kept");
                 cluster.compact();
             }
             case 10, 11 -> simulation.pass(Duration.ofHours(random.nextInt(96)));
+            case 12, 13 -> simulation.store.failures = new Random(random.nextLong());
+            case 14 -> {
+                settings = settings.key() == null ? settings : settings.encryptedWith(simulation.rotateKey());
+                simulation.start(settings);
+            }
+            case 15, 16 -> {
+                cluster.put("unstored");
+                simulation.steps(1);
+                if (simulation.store.bucket && simulation.state().timeline() != 0) {
+                    replaced.add(simulation.startBeside(settings));
+                }
+            }
             default -> cluster.put("k" + random.nextInt(5));
         }
         if (event <= 2) {

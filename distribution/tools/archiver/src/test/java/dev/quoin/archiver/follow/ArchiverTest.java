@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an archiver does, and says, when the history, a clock or the disk changes. */
 class ArchiverTest {
@@ -167,11 +168,11 @@ class ArchiverTest {
     void fullDiskIsPruned() throws Exception {
         start(STORED);
         takeBases(2);
-        simulation.full = true;
+        simulation.store.full = true;
         simulation.start(new Archiver.Settings(DAY, Duration.ofSeconds(1)));
         simulation.steps(3);
         assertThat(bases()).hasSize(1);
-        simulation.full = false;
+        simulation.store.full = false;
         simulation.settle();
         simulation.assertVerifies();
     }
@@ -192,7 +193,8 @@ class ArchiverTest {
     }
 
     @Test
-    void idleClusterCausesNoWritesAndIsToldFromAStuckArchiver() throws Exception {
+    void idleClusterCausesNoWritesToABucketAndIsToldFromAStuckArchiver() throws Exception {
+        simulation.store.bucket = true;
         start(STORED);
         simulation.putAndSettle("pear");
         // The last write is followed by one base, and by the expiry of the base before it.
@@ -200,12 +202,12 @@ class ArchiverTest {
             simulation.pass(Duration.ofDays(days));
             simulation.settle();
         }
-        int writes = simulation.writes;
+        int writes = simulation.store.writes;
         for (int day = 0; day < 10; day++) {
             simulation.pass(DAY);
             simulation.steps(5);
         }
-        assertThat(simulation.writes).isEqualTo(writes);
+        assertThat(simulation.store.writes).isEqualTo(writes);
         assertThat(staleness()).isEmpty();
 
         cluster.put("plum");
@@ -219,7 +221,26 @@ class ArchiverTest {
     }
 
     @Test
-    void releasedArchiveOfFormat2IsRestoredAndContinued() throws Exception {
+    void directoryServesATimeOfAnIdleClusterButNotOfAKilledArchiver() throws Exception {
+        start(STORED);
+        simulation.putAndSettle("pear");
+        simulation.pass(Duration.ofHours(1));
+        long idle = simulation.trueTime();
+        simulation.steps(10);
+        simulation.kill();
+        simulation.pass(Duration.ofHours(1));
+        simulation.messages.clear();
+
+        assertThat(simulation.restore(new Target(Target.Kind.TIME, idle))).isEqualTo(cluster.keys());
+        assertThat(simulation.messages).isEmpty();
+        assertThatThrownBy(() -> simulation.restore(new Target(Target.Kind.TIME, idle + 60_000)))
+                .hasMessageContaining("the archive ends before it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void releasedArchiveOfFormat2IsRestoredAndContinued(boolean bucket) throws Exception {
+        simulation.store.bucket = bucket;
         DirectoryStore released = new DirectoryStore(Path.of("testdata/format2"));
         for (String name : released.list()) {
             Files.copy(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BasesTest {
-    private static final Owner OWNER = new Owner("", 1, 7);
+    private static final Owner OWNER = new Owner("", 1, 7, 0, null);
     private static final MemberTerm MEMBER = new MemberTerm(1, 2);
 
     @Test
@@ -46,7 +46,7 @@ class BasesTest {
         }
     }
 
-    private record Directory(DirectoryStore store) implements Destination {
+    record Directory(DirectoryStore store) implements Destination {
         @Override
         public ArchiveStore open() {
             return store;

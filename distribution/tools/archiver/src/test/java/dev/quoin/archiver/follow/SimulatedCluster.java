@@ -52,7 +52,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One member on loopback, whose log a test writes. Like a real one, it takes a term or request ID of 0 to match any. */
+/** One member on loopback, whose log a test writes. As in release {@code 009135ff}, a term or request ID of 0 matches any. */
 final class SimulatedCluster implements AutoCloseable {
 
     private static final int BATCH_ENTRIES_MAX = 3;
@@ -203,6 +203,13 @@ final class SimulatedCluster implements AutoCloseable {
 
     synchronized Map<String, String> keys() {
         return entry(index()).keys();
+    }
+
+    synchronized LogBatch lastEntry() {
+        return read(ReadLogRequest.newBuilder()
+                        .setAfter(LogPoint.newBuilder().setIndex(index() - 1))
+                        .build())
+                .getBatch();
     }
 
     private Entry entry(long index) {

@@ -1,11 +1,14 @@
 package dev.quoin.archiver.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.RangeContent;
+import dev.quoin.archiver.encryption.PrivateKeys;
+import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.replay.Replica;
 import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.replay.Scratch;
@@ -16,6 +19,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.client.Client;
@@ -23,7 +27,6 @@ import dev.quoin.client.Keys;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** An archiver that a test steps, with a {@link SimulatedCluster}, a clock that the test moves, and a disk that can be full. */
+/** An archiver that a test steps, with a {@link SimulatedCluster}, a clock that the test moves, and a {@link FaultyStore}. */
 final class Simulation implements AutoCloseable, Clock, Destination, Steps {
 
     private static final long EPOCH = Instant.parse("2027-03-01T00:00:00Z").toEpochMilli();
@@ -45,31 +48,80 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     final SimulatedCluster cluster;
     final Client client;
     final DirectoryStore directory;
+    final FaultyStore store;
 
     /** The archiver's log, and the warnings of restores. */
     final List<String> messages = new ArrayList<>();
 
-    boolean full;
     long clockOffset;
-    int writes;
+    PrivateKeys keys = PrivateKeys.NONE;
 
     private final Path work;
     private final AtomicLong elapsed = new AtomicLong();
+    private final ArchiveStore files;
+    private Archiver.Settings settings = Archiver.Settings.DEFAULTS;
     private @Nullable Archiver archiver;
     private Archiver.@Nullable Run run;
 
     Simulation(Path parent) throws IOException {
+        this(parent, null, null);
+    }
+
+    /**
+     * @param bucket the archiver's, in place of the directory
+     * @param reading the same bucket, for the test
+     */
+    Simulation(Path parent, @Nullable ArchiveStore bucket, @Nullable ArchiveStore reading) throws IOException {
         work = Files.createTempDirectory(parent, "simulation");
         directory = new DirectoryStore(Files.createDirectory(work.resolve("archive")));
+        store = new FaultyStore(bucket == null ? directory : bucket);
+        files = reading == null ? directory : reading;
         cluster = new SimulatedCluster(work, this::trueTime);
         client = Client.builder().endpoints(cluster.endpoint()).build();
     }
 
     /** Kills the archiver, if one runs, and starts another. */
-    void start(Archiver.Settings settings) throws IOException {
+    void start(Archiver.Settings next) throws IOException {
         kill();
+        settings = next;
         archiver = new Archiver(client, this, settings, messages::add);
         run = archiver.new Run(this, MoreExecutors.newDirectExecutorService());
+    }
+
+    void restart() throws IOException {
+        start(settings);
+    }
+
+    /** Starts another archiver, and returns the one before, which takes no steps until {@link #assertFenced}. */
+    Archiver.Run startBeside(Archiver.Settings next) throws IOException {
+        Archiver.Run paused = Objects.requireNonNull(run);
+        run = null;
+        start(next);
+        return paused;
+    }
+
+    void assertFenced(Archiver.Run replaced) throws IOException {
+        try (replaced) {
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 3; i++) {
+                            pass(Duration.ofSeconds(10));
+                            replaced.step();
+                        }
+                    })
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("another archiver has taken over");
+        }
+    }
+
+    /** Adds a key to {@link #keys}. */
+    PublicKey rotateKey() throws IOException {
+        keys = keys.withNewKey();
+        return PublicKey.parse(keys.publicText());
+    }
+
+    void stop() throws IOException {
+        Objects.requireNonNull(run).finish();
+        kill();
     }
 
     void kill() throws IOException {
@@ -125,25 +177,26 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     }
 
     Catalog catalog() throws IOException {
-        return Catalog.read(directory);
+        return Catalog.read(files);
     }
 
     Map<String, String> restore(Target target) throws Exception {
-        Map<String, String> keys = new TreeMap<>();
+        Map<String, String> held = new TreeMap<>();
         try (Scratch scratch = new Scratch(work);
-                Replica replica = new Restorer(directory, scratch, this).restore(target);
+                Replica replica = new Restorer(files, keys, scratch, this, this).restore(target);
                 KeyRange range = replica.keyValues().openRange(Keys.of("\1"), Keys.of("~"), 0)) {
             KeyRange.Cursor cursor = range.cursor(RangeContent.KEYS_AND_VALUES);
             for (KeyValue pair = cursor.next(); pair != null; pair = cursor.next()) {
-                keys.put(pair.getKey().toStringUtf8(), pair.getValue().toStringUtf8());
+                held.put(pair.getKey().toStringUtf8(), pair.getValue().toStringUtf8());
             }
         }
-        return keys;
+        return held;
     }
 
     void assertVerifies() throws IOException {
         try (Scratch scratch = new Scratch(work)) {
-            assertThat(Verification.run(directory, 0, scratch, this).problems()).isEmpty();
+            assertThat(Verification.run(files, keys, 0, scratch, this).problems())
+                    .isEmpty();
         }
     }
 
@@ -163,41 +216,13 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
 
     @Override
     public ArchiveStore open() {
-        return new ArchiveStore() {
-            @Override
-            public void put(String name, InputStream content, long size) throws IOException {
-                requireRoom();
-                writes++;
-                directory.put(name, content, size);
-            }
-
-            @Override
-            public InputStream get(String name) throws IOException {
-                return directory.get(name);
-            }
-
-            @Override
-            public List<String> list() throws IOException {
-                return directory.list();
-            }
-
-            @Override
-            public void delete(String name) throws IOException {
-                directory.delete(name);
-            }
-        };
+        return store;
     }
 
     @Override
     public Path newFile() throws IOException {
-        requireRoom();
-        return directory.newFile();
-    }
-
-    private void requireRoom() throws IOException {
-        if (full) {
-            throw new IOException("No space left on device");
-        }
+        store.requireRoom();
+        return Files.createTempFile(work, null, null);
     }
 
     @Override

@@ -62,6 +62,20 @@ class StoredLogTest {
     }
 
     @Test
+    void segmentsOfAMebibyteAreMergedUpToALargeOne() throws IOException {
+        SegmentWriter writer = writer(0);
+        for (int i = 1; i <= 12; i++) {
+            LogBatch.Builder batch = batch(i).toBuilder();
+            batch.getEntriesBuilder(0).setData(ByteString.copyFrom(new byte[(i == 11 ? 5 : 1) << 20]));
+            write(writer, batch.build());
+        }
+        List<ArchiveFile> segments = Catalog.read(store()).files(Kind.LOG);
+        assertThat(segments).extracting(ArchiveFile::last).containsExactly(8L, 10L, 11L, 12L);
+        assertThat(directory.toFile().list()).hasSize(4);
+        assertThat(Segments.read(store(), segments.get(2)).getSerializedSize()).isGreaterThan(5 << 20);
+    }
+
+    @Test
     void noChangedByteOrTruncationGivesOtherEntries() throws IOException {
         write(10, 1);
         ArchiveFile file = Catalog.read(store()).files(Kind.LOG).get(0);
@@ -204,8 +218,8 @@ class StoredLogTest {
 
     private void writeManifest(long index, long until, Timeline.@Nullable Hash hash) throws IOException {
         LogPoint last = LogPoint.newBuilder().setIndex(index).build();
-        Manifest.of(ARCHIVE, Timeline.of(1, "", 7).reaching(last, null, until, hash))
-                .write(store());
+        Manifest manifest = Manifest.of(ARCHIVE, Timeline.of(1, "", 7).reaching(last, null, until, hash));
+        Files.write(directory.resolve(Manifest.NAME), manifest.encode());
     }
 
     /** Returns the number of files that were deleted. */
@@ -215,16 +229,30 @@ class StoredLogTest {
         if (retention == null) {
             return 0;
         }
-        retention.prune(store(), catalog.manifest().orElse(Manifest.of(ARCHIVE, Timeline.of(1, "", 7))));
+        Manifest manifest = catalog.manifest().orElse(Manifest.of(ARCHIVE, Timeline.of(1, "", 7)));
+        retention.prune(store(), new ManifestWriter(new Manifest.Stored(manifest, "")));
         return retention.expired().size();
     }
 
     private void write(long after, int segments) throws IOException {
-        SegmentWriter writer = new SegmentWriter(store(), new Owner(ARCHIVE, 1, 7), new Point(after, after, after));
+        SegmentWriter writer = writer(after);
         for (int i = 1; i <= segments; i++) {
-            writer.add(batch(after + i));
-            writer.flush();
+            write(writer, batch(after + i));
         }
+    }
+
+    private SegmentWriter writer(long after) {
+        return new SegmentWriter(
+                store(),
+                new BasesTest.Directory(store()),
+                new Owner(ARCHIVE, 1, 7, 0, null),
+                new Point(after, after, after));
+    }
+
+    private static void write(SegmentWriter writer, LogBatch batch) throws IOException {
+        writer.add(batch);
+        writer.flush(null);
+        writer.mergeIfDue();
     }
 
     private static LogBatch batch(long index) {
@@ -243,7 +271,8 @@ class StoredLogTest {
     private Path base(long index) throws IOException {
         byte[] content = new byte[100_000];
         return Files.write(
-                directory.resolve(new ArchiveFile(Kind.BASE, index, index, index, index, index, 1, ARCHIVE).name()),
+                directory.resolve(
+                        new ArchiveFile(Kind.BASE, index, index, index, index, index, 1, 0, null, "", ARCHIVE).name()),
                 Bytes.concat(content, Hashing.sha256().hashBytes(content).asBytes()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.operator.backup;
 
 import dev.quoin.archiver.follow.Archiver;
+import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.AbsentException;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -8,7 +9,6 @@ import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.runtime.Statuses;
-import dev.quoin.operator.storage.BackupStore;
 import dev.quoin.operator.storage.Stores;
 import dev.quoin.operator.storage.Transfer;
 import dev.quoin.operator.storage.WorkDirectory;
@@ -194,7 +194,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
         Transfer transfer = new Transfer(
                 spec.timeout(), text -> write(backup, backup.status().progress(BackupStatus.RUNNING, text)));
         Path file = work.newFile();
-        try (BackupStore store = stores.open(spec.location(), namespace);
+        try (ArchiveStore store = stores.open(spec.location(), namespace);
                 EtcdConnection etcd = BackupRun.connect(kubernetes, namespace, spec)) {
             write(backup, backup.status().started(backup.getMetadata().getGeneration(), started));
             SnapshotSource.Taken taken = new SnapshotSource(etcd.client(), transfer).take(file);

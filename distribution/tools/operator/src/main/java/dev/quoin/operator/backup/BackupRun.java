@@ -1,11 +1,11 @@
 package dev.quoin.operator.backup;
 
+import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.SecretData;
 import dev.quoin.operator.storage.BackupSeries;
-import dev.quoin.operator.storage.BackupStore;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** One attempt: store a verified snapshot, read it back, and only then delete the oldest. */
 final class BackupRun {
     private final BackupSpec spec;
-    private final BackupStore store;
+    private final ArchiveStore store;
     private final Transfer transfer;
 
     /**
@@ -35,7 +35,7 @@ final class BackupRun {
             String etcdVersion,
             @Nullable String warning) {}
 
-    BackupRun(BackupSpec spec, BackupStore store, Transfer transfer) {
+    BackupRun(BackupSpec spec, ArchiveStore store, Transfer transfer) {
         this.spec = spec;
         this.store = store;
         this.transfer = transfer;
@@ -67,7 +67,7 @@ final class BackupRun {
         String key = spec.periodic() ? series.name(snapshot.revision(), started) : series.key();
         transfer.begin("uploading the snapshot");
         try (InputStream content = transfer.counted(Files.newInputStream(snapshot.file()))) {
-            store.put(key, content, snapshot.size());
+            store.put(key, content);
         }
         readBack(key, snapshot);
         String warning = null;

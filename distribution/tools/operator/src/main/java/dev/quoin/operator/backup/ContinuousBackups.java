@@ -2,13 +2,13 @@ package dev.quoin.operator.backup;
 
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.follow.Destination;
+import dev.quoin.archiver.store.ArchiveFolder;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.Scope;
-import dev.quoin.operator.storage.ArchiveFolder;
 import dev.quoin.operator.storage.Stores;
 import dev.quoin.operator.storage.WorkDirectory;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -70,7 +70,8 @@ final class ContinuousBackups {
         Destination destination = new Destination() {
             @Override
             public ArchiveStore open() throws IOException {
-                return new ArchiveFolder(stores.open(spec.location(), namespace), spec.location());
+                return new ArchiveFolder(
+                        stores.open(spec.location(), namespace), spec.location().key());
             }
 
             @Override
@@ -94,7 +95,8 @@ final class ContinuousBackups {
             throws IOException {
         String archived;
         try (ArchiveStore store = new ArchiveFolder(
-                stores.open(spec.location(), backup.getMetadata().getNamespace()), spec.location())) {
+                stores.open(spec.location(), backup.getMetadata().getNamespace()),
+                spec.location().key())) {
             archived = Manifest.read(store).map(it -> it.current().clusterId()).orElse("");
         }
         long accepted = wanted.acceptedCluster();

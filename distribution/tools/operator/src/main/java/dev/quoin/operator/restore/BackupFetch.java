@@ -1,10 +1,10 @@
 package dev.quoin.operator.restore;
 
 import dev.quoin.archiver.replay.Target;
+import dev.quoin.archiver.store.ArchiveFolder;
+import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
-import dev.quoin.operator.storage.ArchiveFolder;
 import dev.quoin.operator.storage.BackupSeries;
-import dev.quoin.operator.storage.BackupStore;
 import dev.quoin.operator.storage.Location;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Stores;
@@ -40,7 +40,7 @@ record BackupFetch(Stores stores, WorkDirectory work) {
         Transfer transfer = new Transfer(TIMEOUT, progress);
         Path file = work.newFile();
         boolean verified = false;
-        try (BackupStore store = stores.open(location, namespace)) {
+        try (ArchiveStore store = stores.open(location, namespace)) {
             ArchiveExport.Entry last = null;
             if (point == null) {
                 transfer.begin("downloading the backup");
@@ -52,7 +52,7 @@ record BackupFetch(Stores stores, WorkDirectory work) {
                 // One at a time: each may take half of the heap.
                 synchronized (this) {
                     last = new ArchiveExport(transfer, warnings)
-                            .write(new ArchiveFolder(store, location), point, work.path(), file);
+                            .write(new ArchiveFolder(store, location.key()), point, work.path(), file);
                 }
             }
             Snapshot snapshot = Snapshot.verify(file, transfer);
@@ -71,11 +71,11 @@ record BackupFetch(Stores stores, WorkDirectory work) {
         }
     }
 
-    private static InputStream open(BackupStore store, Location location) throws IOException {
+    private static InputStream open(ArchiveStore store, Location location) throws IOException {
         try {
             return store.get(location.key());
         } catch (FileNotFoundException e) {
-            if (new ArchiveFolder(store, location).list().contains(Manifest.NAME)) {
+            if (new ArchiveFolder(store, location.key()).list().contains(Manifest.NAME)) {
                 throw new IOException(
                         location.type().field() + ".path is a continuous backup: set spec.revision or spec.time", e);
             }

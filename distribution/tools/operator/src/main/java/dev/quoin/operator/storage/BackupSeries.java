@@ -1,5 +1,6 @@
 package dev.quoin.operator.storage;
 
+import dev.quoin.archiver.store.ArchiveStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -20,7 +21,7 @@ public record BackupSeries(String key) {
     }
 
     /** The stored files of this series and no others, newest first. Time decides: a restore can lower the revision. */
-    public List<String> newestFirst(BackupStore store) throws IOException {
+    public List<String> newestFirst(ArchiveStore store) throws IOException {
         return store.list(key + "_v").stream()
                 .filter(name -> name.startsWith(key))
                 .map(name -> SUFFIX.matcher(name.substring(key.length())))

@@ -1,5 +1,8 @@
 package dev.quoin.operator.storage;
 
+import dev.quoin.archiver.bucket.GcsStore;
+import dev.quoin.archiver.bucket.S3Store;
+import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.operator.runtime.SecretData;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -24,7 +27,7 @@ public final class Stores {
         this.ambientCredentials = ambientCredentials;
     }
 
-    public BackupStore open(Location location, String namespace) throws IOException {
+    public ArchiveStore open(Location location, String namespace) throws IOException {
         Location.Type type = location.type();
         if (type == Location.Type.VOLUME) {
             if (!Files.isDirectory(volume)) {
@@ -37,13 +40,15 @@ public final class Stores {
                 throw new IOException(
                         type.secretField() + ": is required unless the operator runs with -ambient-credentials");
             }
-            return type == Location.Type.S3 ? S3Store.ambient(location) : GcsStore.ambient(location);
+            return type == Location.Type.S3
+                    ? S3Store.ambient(location.bucket(), location.endpoint(), location.pathStyle())
+                    : GcsStore.ambient(location.bucket(), location.endpoint());
         }
         SecretData secret = SecretData.read(kubernetes, namespace, location.secret(), type.secretField());
         return switch (type) {
-            case S3 -> S3Store.open(location, secret);
-            case ABS -> AzureStore.open(location, secret);
-            default -> GcsStore.open(location, secret);
+            case S3 -> BucketSecrets.s3(location, secret);
+            case ABS -> BucketSecrets.azure(location, secret);
+            default -> BucketSecrets.gcs(location, secret);
         };
     }
 }

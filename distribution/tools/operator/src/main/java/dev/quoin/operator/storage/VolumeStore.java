@@ -1,5 +1,6 @@
 package dev.quoin.operator.storage;
 
+import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.gocompat.file.AtomicFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -9,14 +10,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Files below a directory. {@link Location} keeps keys from leaving it. */
-final class VolumeStore implements BackupStore {
-    /** Guards the temporary file, which has one name so that the next backup replaces what a killed operator left. */
-    private static final Object WRITING = new Object();
+final class VolumeStore implements ArchiveStore {
+    /** The temporary files in use. A write takes the first free name, and so replaces what a killed operator left. */
+    private static final Set<Path> WRITING = ConcurrentHashMap.newKeySet();
 
     private static final String PART = ".etcd-operator.part";
 
@@ -27,15 +29,21 @@ final class VolumeStore implements BackupStore {
     }
 
     @Override
-    public void put(String key, InputStream content, long size) throws IOException {
+    public void put(String key, InputStream content) throws IOException {
         Path file = root.resolve(key);
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        synchronized (WRITING) {
+        Path part = directory.resolve(PART);
+        for (int i = 2; !WRITING.add(part); i++) {
+            part = directory.resolve(PART + i);
+        }
+        try {
             AtomicFile.write(
                     file,
-                    directory.resolve(PART),
+                    part,
                     out -> content.transferTo(Channels.newOutputStream(out)),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
+        } finally {
+            WRITING.remove(part);
         }
         for (Path above = directory; above != null && above.startsWith(root); above = above.getParent()) {
             AtomicFile.syncDirectory(above);
@@ -52,20 +60,18 @@ final class VolumeStore implements BackupStore {
     }
 
     @Override
-    public List<String> list(String prefix) throws IOException {
+    public void list(String prefix, Consumer<String> each) throws IOException {
         String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
-        List<String> keys = new ArrayList<>();
         if (Files.isDirectory(root.resolve(folder))) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
                 for (Path file : files) {
                     String key = folder + file.getFileName();
                     if (key.startsWith(prefix) && Files.isRegularFile(file)) {
-                        BackupStore.collect(keys, key);
+                        each.accept(key);
                     }
                 }
             }
         }
-        return keys;
     }
 
     @Override

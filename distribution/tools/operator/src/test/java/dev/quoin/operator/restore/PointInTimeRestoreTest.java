@@ -45,7 +45,8 @@ final class PointInTimeRestoreTest extends RestoreFixture {
 
     /** Its keys have the timeline's number in their names. Returns its last index. */
     private long writeTimeline(int number) throws IOException {
-        ArchiveFile base = Snapshots.describe(shared.resolve("db"), 2_000, "").storedIn(number, 0);
+        long index = Snapshots.describe(shared.resolve("db"), 2_000, "").last();
+        ArchiveFile base = new ArchiveFile(ArchiveFile.Kind.BASE, index, index, 2, 2_000, 0, number, 0, null, "", "");
         Files.write(folder.resolve(base.name()), snapshot);
         LogBatch.Builder batch = LogBatch.newBuilder()
                 .setLast(LogPoint.newBuilder().setIndex(base.last() + 3))
@@ -60,7 +61,7 @@ final class PointInTimeRestoreTest extends RestoreFixture {
                             InternalRaftRequest.newBuilder().setPut(put).build().toByteString()));
         }
         ArchiveFile segment =
-                new ArchiveFile(ArchiveFile.Kind.LOG, base.last() + 1, base.last() + 3, 5, 5_000, 0, number, "");
+                new ArchiveFile(ArchiveFile.Kind.LOG, index + 1, index + 3, 5, 5_000, 0, number, 0, null, "", "");
         Files.write(
                 folder.resolve(segment.name()),
                 Segments.encode(LogSegment.newBuilder()

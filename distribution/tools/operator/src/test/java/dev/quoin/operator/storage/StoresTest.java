@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.quoin.archiver.bucket.Bucket;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.ConflictException;
 import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.fixture.MockAzure;
 import dev.quoin.operator.fixture.MockBucket;
@@ -19,7 +22,9 @@ import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.util.Arrays;
@@ -29,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +69,7 @@ final class StoresTest {
     @ValueSource(strings = {"S3", "ABS", "GCS", "Volume"})
     void storesListsAndDeletes(String type) throws Exception {
         List<String> keys = List.of("a/b_v1_03:04:05", "a/b_v2 +&%41?#é", "a/b_v3", "a/b_v4", "a/b_v5");
-        try (BackupStore store = open(type)) {
+        try (ArchiveStore store = open(type)) {
             assertThat(store.list("a/b_v")).isEmpty();
             for (String key : keys) {
                 put(store, type.equals("Volume") ? key.replace("é", "e") : key, key.getBytes(UTF_8));
@@ -83,7 +90,7 @@ final class StoresTest {
     @ParameterizedTest
     @ValueSource(strings = {"S3", "ABS", "GCS", "Volume"})
     void largeUploadIsAllOrNothing(String type) throws Exception {
-        byte[] large = new byte[BackupStore.PART_BYTES + 12_345];
+        byte[] large = new byte[Bucket.PART_BYTES + 12_345];
         new Random(1).nextBytes(large);
         InputStream failing = new InputStream() {
             @Override
@@ -96,11 +103,10 @@ final class StoresTest {
                 return read();
             }
         };
-        try (BackupStore store = open(type)) {
+        try (ArchiveStore store = open(type)) {
             put(store, "db", new byte[] {7});
             InputStream content = new SequenceInputStream(new ByteArrayInputStream(large), failing);
-            assertThatThrownBy(() -> store.put("db", content, large.length + 1L))
-                    .hasMessageContaining("timed out");
+            assertThatThrownBy(() -> store.put("db", content)).hasMessageContaining("timed out");
             assertThat(get(store, "db")).containsExactly(7);
             assertThat(S3.uploads).isEmpty();
 
@@ -110,11 +116,52 @@ final class StoresTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"S3", "ABS", "GCS"})
+    void replacesOnlyTheVersionThatIsNamed(String type) throws Exception {
+        try (ArchiveStore store = open(type)) {
+            String first = store.replace("m", new byte[] {1}, ArchiveStore.NO_VERSION);
+            assertThatThrownBy(() -> store.replace("m", new byte[] {2}, ArchiveStore.NO_VERSION))
+                    .isInstanceOf(ConflictException.class);
+            String second = store.replace("m", new byte[] {3}, first);
+            assertThatThrownBy(() -> store.replace("m", new byte[] {4}, first)).isInstanceOf(ConflictException.class);
+            ArchiveStore.Versioned stored = store.getVersioned("m");
+            try (InputStream content = stored.content()) {
+                assertThat(content.readAllBytes()).containsExactly(3);
+            }
+            assertThat(stored.version()).isEqualTo(second);
+        }
+    }
+
+    @Test
+    void writeToAVolumeDoesNotWaitForAnother() throws Exception {
+        try (ArchiveStore store = open("Volume")) {
+            Runnable other = () -> {
+                try {
+                    put(store, "segment", new byte[] {1});
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            };
+            store.put("snapshot", new ByteArrayInputStream(new byte[] {2}) {
+                @Override
+                public synchronized long transferTo(OutputStream out) throws IOException {
+                    CompletableFuture.runAsync(other)
+                            .orTimeout(1, TimeUnit.MINUTES)
+                            .join();
+                    return super.transferTo(out);
+                }
+            });
+            assertThat(get(store, "segment")).containsExactly(1);
+            assertThat(get(store, "snapshot")).containsExactly(2);
+        }
+    }
+
     @Test
     void gcsTriesAgainAfterTooManyRequests() throws Exception {
         Set<String> seen = new HashSet<>();
         MOCKS.get("GCS").throttled = request -> seen.add(request.method);
-        try (BackupStore store = open("GCS")) {
+        try (ArchiveStore store = open("GCS")) {
             put(store, "db", new byte[] {7});
             assertThat(get(store, "db")).containsExactly(7);
         }
@@ -125,7 +172,7 @@ final class StoresTest {
     @ValueSource(strings = {"S3", "ABS", "GCS"})
     void refusalNamesTheBucketAndNoCredential(String type) throws Exception {
         MOCKS.get(type).refused = request -> true;
-        try (BackupStore store = open(type)) {
+        try (ArchiveStore store = open(type)) {
             assertThatThrownBy(() -> put(store, "db", new byte[1]))
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll("backups", "403")
@@ -145,7 +192,7 @@ final class StoresTest {
                         + "aws_session_token=t\nregion=eu-west-3"
             })
     void readsAwsProfilesAsPeopleWriteThem(String credentials) throws Exception {
-        try (BackupStore store = open("S3", Map.of("credentials", credentials))) {
+        try (ArchiveStore store = open("S3", Map.of("credentials", credentials))) {
             put(store, "db", new byte[1]);
         }
         assertThat(S3.objects).containsOnlyKeys("db");
@@ -166,7 +213,7 @@ final class StoresTest {
                 .put("private_key", "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n")
                 .put("token_uri", MOCKS.get("GCS").url() + "/token")
                 .toString();
-        try (BackupStore store = open("GCS", Map.of("credentials.json", file))) {
+        try (ArchiveStore store = open("GCS", Map.of("credentials.json", file))) {
             put(store, "db", new byte[1]);
         }
         assertThat(MOCKS.get("GCS").objects).containsOnlyKeys("db");
@@ -191,7 +238,7 @@ final class StoresTest {
     @CsvSource({"'', core.windows.net", "AzureChinaCloud, core.chinacloudapi.cn"})
     void azureCloudChoosesTheDomain(String cloud, String domain) throws IOException {
         API.secret("store", Map.of("storage-account", "account", "cloud", cloud));
-        assertThat(AzureStore.endpoint(SecretData.read(API.client(), NAMESPACE, "store", "")))
+        assertThat(BucketSecrets.azureEndpoint(SecretData.read(API.client(), NAMESPACE, "store", "")))
                 .isEqualTo("https://account.blob." + domain);
     }
 
@@ -234,13 +281,13 @@ final class StoresTest {
                 .hasMessageStartingWith(message);
     }
 
-    private BackupStore open(String type) throws Exception {
+    private ArchiveStore open(String type) throws Exception {
         return type.equals("Volume")
                 ? stores().open(location("storageType: Volume, volume: {path: db}"), NAMESPACE)
                 : open(type, MOCKS.get(type).secret());
     }
 
-    private BackupStore open(String type, Map<String, String> secret) throws Exception {
+    private ArchiveStore open(String type, Map<String, String> secret) throws Exception {
         API.secret("store", secret);
         return stores().open(location(MOCKS.get(type).spec("storageType", "db")), NAMESPACE);
     }
@@ -253,11 +300,11 @@ final class StoresTest {
         return Location.parse(SpecFields.of(new YAMLMapper().readTree("{" + spec + "}")), "storageType");
     }
 
-    private static void put(BackupStore store, String key, byte[] bytes) throws IOException {
-        store.put(key, new ByteArrayInputStream(bytes), bytes.length);
+    private static void put(ArchiveStore store, String key, byte[] bytes) throws IOException {
+        store.put(key, new ByteArrayInputStream(bytes));
     }
 
-    private static byte[] get(BackupStore store, String key) throws IOException {
+    private static byte[] get(ArchiveStore store, String key) throws IOException {
         try (InputStream content = store.get(key)) {
             return content.readAllBytes();
         }

@@ -1,11 +1,11 @@
-package dev.quoin.operator.storage;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
+package dev.quoin.archiver.bucket;
 
 import com.google.api.client.googleapis.json.GoogleJsonResponseException;
 import com.google.api.client.http.HttpBackOffIOExceptionHandler;
 import com.google.api.client.http.HttpBackOffUnsuccessfulResponseHandler;
+import com.google.api.client.http.HttpHeaders;
 import com.google.api.client.http.HttpRequest;
+import com.google.api.client.http.HttpResponse;
 import com.google.api.client.http.HttpResponseException;
 import com.google.api.client.http.InputStreamContent;
 import com.google.api.client.http.javanet.NetHttpTransport;
@@ -16,21 +16,20 @@ import com.google.api.services.storage.StorageScopes;
 import com.google.api.services.storage.model.Objects;
 import com.google.api.services.storage.model.StorageObject;
 import com.google.auth.http.HttpCredentialsAdapter;
-import com.google.auth.oauth2.AccessToken;
 import com.google.auth.oauth2.GoogleCredentials;
-import com.google.auth.oauth2.ServiceAccountCredentials;
-import dev.quoin.operator.runtime.SecretData;
+import com.google.common.base.Strings;
+import dev.quoin.archiver.store.ConflictException;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A bucket of Google Cloud Storage, through its JSON API. */
-final class GcsStore implements BackupStore {
+public final class GcsStore implements Bucket {
     private static final int READ_MILLIS_MAX = 60_000;
     private static final int RETRIES_MAX = 3;
 
@@ -40,42 +39,23 @@ final class GcsStore implements BackupStore {
     private final Storage storage;
     private final String bucket;
 
-    private GcsStore(Location location, GoogleCredentials credentials) {
+    /** @param endpoint empty for Google's */
+    public GcsStore(String bucket, String endpoint, GoogleCredentials credentials) {
         HttpCredentialsAdapter adapter =
                 new HttpCredentialsAdapter(credentials.createScoped(StorageScopes.DEVSTORAGE_READ_WRITE));
         Storage.Builder builder = new Storage.Builder(
                         new NetHttpTransport(), GsonFactory.getDefaultInstance(), request -> prepare(request, adapter))
-                .setApplicationName("etcd-operator");
-        if (!location.endpoint().isEmpty()) {
-            builder.setRootUrl(location.endpoint() + "/");
+                .setApplicationName("quoin");
+        if (!endpoint.isEmpty()) {
+            builder.setRootUrl(endpoint + "/");
         }
         this.storage = builder.build();
-        this.bucket = location.bucket();
-    }
-
-    /** Of key files only a service account's is accepted: other types name files to read and commands to run. */
-    static GcsStore open(Location location, SecretData secret) throws IOException {
-        String token = secret.optional("access-token");
-        if (!token.isEmpty()) {
-            if (!token.matches("\\p{Graph}+")) {
-                throw secret.problem("has an access-token that is not a single word");
-            }
-            return new GcsStore(
-                    location,
-                    GoogleCredentials.create(
-                            AccessToken.newBuilder().setTokenValue(token).build()));
-        }
-        byte[] file = secret.optional("credentials.json").getBytes(UTF_8);
-        try {
-            return new GcsStore(location, ServiceAccountCredentials.fromStream(new ByteArrayInputStream(file)));
-        } catch (IOException | RuntimeException e) {
-            throw secret.problem("needs a key access-token, or a key credentials.json with a service account's key");
-        }
+        this.bucket = bucket;
     }
 
     /** With application default credentials, such as a workload identity. */
-    static GcsStore ambient(Location location) throws IOException {
-        return new GcsStore(location, GoogleCredentials.getApplicationDefault());
+    public static GcsStore ambient(String bucket, String endpoint) throws IOException {
+        return new GcsStore(bucket, endpoint, GoogleCredentials.getApplicationDefault());
     }
 
     private static void prepare(HttpRequest request, HttpCredentialsAdapter credentials) throws IOException {
@@ -89,7 +69,29 @@ final class GcsStore implements BackupStore {
     }
 
     @Override
-    public void put(String key, InputStream content, long size) throws IOException {
+    public void put(String key, InputStream content) throws IOException {
+        try {
+            insert(key, content).execute();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public String replace(String key, byte[] content, String version) throws IOException {
+        try {
+            StorageObject stored = insert(key, new ByteArrayInputStream(content))
+                    .setIfGenerationMatch(version.isEmpty() ? 0 : Long.parseLong(version))
+                    .execute();
+            return stored.getGeneration() == null
+                    ? NO_VERSION
+                    : stored.getGeneration().toString();
+        } catch (IOException e) {
+            throw hasStatus(e, HttpURLConnection.HTTP_PRECON_FAILED) ? new ConflictException(key) : failure(e);
+        }
+    }
+
+    private Storage.Objects.Insert insert(String key, InputStream content) throws IOException {
         // Without a length the uploader buffers each chunk, and so can repeat it.
         Storage.Objects.Insert insert = storage.objects()
                 .insert(
@@ -97,38 +99,39 @@ final class GcsStore implements BackupStore {
                         new StorageObject().setName(key),
                         new InputStreamContent("application/octet-stream", content));
         insert.getMediaHttpUploader().setChunkSize(PART_BYTES);
-        try {
-            insert.setDisableGZipContent(true).execute();
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        insert.setDisableGZipContent(true);
+        return insert;
     }
 
     @Override
-    public InputStream get(String key) throws IOException {
+    public Versioned getVersioned(String key) throws IOException {
         try {
-            return storage.objects().get(bucket, key).executeMediaAsInputStream();
+            HttpResponse response = storage.objects().get(bucket, key).executeMedia();
+            HttpHeaders headers = response.getHeaders();
+            return new Versioned(
+                    new ResponseBody(
+                            response.getContent(),
+                            response.getContentEncoding() == null ? headers.getContentLength() : null),
+                    Strings.nullToEmpty(headers.getFirstHeaderStringValue("x-goog-generation")));
         } catch (IOException e) {
             throw notFound(e) ? new FileNotFoundException(bucket + "/" + key + " does not exist") : failure(e);
         }
     }
 
     @Override
-    public List<String> list(String prefix) throws IOException {
-        List<String> keys = new ArrayList<>();
+    public void list(String prefix, Consumer<String> each) throws IOException {
         Storage.Objects.List request = storage.objects().list(bucket).setPrefix(prefix);
         try {
             do {
                 Objects page = request.execute();
                 for (StorageObject object : page.getItems() == null ? List.<StorageObject>of() : page.getItems()) {
-                    BackupStore.collect(keys, object.getName());
+                    each.accept(object.getName());
                 }
                 request.setPageToken(page.getNextPageToken());
             } while (request.getPageToken() != null && !request.getPageToken().isEmpty());
         } catch (IOException e) {
             throw failure(e);
         }
-        return keys;
     }
 
     @Override
@@ -143,8 +146,11 @@ final class GcsStore implements BackupStore {
     }
 
     private static boolean notFound(IOException e) {
-        return e instanceof HttpResponseException refusal
-                && refusal.getStatusCode() == HttpURLConnection.HTTP_NOT_FOUND;
+        return hasStatus(e, HttpURLConnection.HTTP_NOT_FOUND);
+    }
+
+    private static boolean hasStatus(IOException e, int status) {
+        return e instanceof HttpResponseException refusal && refusal.getStatusCode() == status;
     }
 
     /** The SDK's message has the request's URL, and that of a resumable upload grants access to it. */

@@ -1,4 +1,4 @@
-package dev.quoin.operator.storage;
+package dev.quoin.archiver.bucket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

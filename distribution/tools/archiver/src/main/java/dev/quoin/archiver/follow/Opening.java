@@ -1,0 +1,72 @@
+package dev.quoin.archiver.follow;
+
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.archiver.store.Timeline;
+import dev.quoin.rpc.archive.ReadLogResponse;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * An archive that this archiver may write to.
+ *
+ * @param position the last entry that a member had applied
+ */
+record Opening(ManifestWriter manifest, Catalog catalog, Owner owner, ReadLogResponse position) {
+
+    /** An archiver that is refused does not take over a bucket, and so leaves the running one alone. */
+    static Opening of(ArchiveStore store, LogSource source, Archiver.Settings settings, Consumer<String> log)
+            throws IOException {
+        Manifest.Stored stored = Manifest.readVersioned(store).orElse(null);
+        if (stored == null) {
+            Catalog.read(store).requireContinuable();
+        } else {
+            requireKey(!stored.manifest().writer().key().isEmpty(), settings);
+        }
+        ReadLogResponse position = source.position();
+        if (stored == null) {
+            Timeline first = Timeline.of(1, "", position.getHeader().getClusterId());
+            stored = new Manifest.Stored(Manifest.of(Manifest.newArchive(), first), ArchiveStore.NO_VERSION);
+        }
+        Timeline timeline = stored.manifest().current();
+        requireCluster(Owner.clusterOf(timeline), position, source, settings);
+        ManifestWriter manifest = new ManifestWriter(stored);
+        if (store.isBucket()) {
+            // Before the listing, which must have every file that the archiver before has recorded.
+            manifest.takeOver(store);
+        }
+        Catalog catalog = Catalog.read(store);
+        catalog.requireContinuable();
+        catalog.foreignWarning().ifPresent(log);
+        requireKey(!catalog.keys().isEmpty(), settings);
+        // A manifest that has changed since has a later archiver's number.
+        manifest.refresh(store);
+        Owner owner = new Owner(
+                stored.manifest().archive(),
+                timeline.number(),
+                Owner.clusterOf(timeline),
+                catalog.writer(),
+                settings.key());
+        return new Opening(manifest, catalog, owner, position);
+    }
+
+    private static void requireKey(boolean encrypted, Archiver.Settings settings) throws RefusedException {
+        if (encrypted && settings.key() == null) {
+            throw new RefusedException("the archive is encrypted, and the archiver has no public key; give it one, or"
+                    + " use a new directory for an archive in the clear");
+        }
+    }
+
+    static void requireCluster(long expected, ReadLogResponse response, LogSource source, Archiver.Settings settings)
+            throws RefusedException {
+        long cluster = response.getHeader().getClusterId();
+        if (cluster != expected && cluster != settings.acceptedCluster()) {
+            throw new RefusedException("the archive is of cluster " + Long.toHexString(expected) + ", but "
+                    + source.endpoint() + " is in cluster " + Long.toHexString(cluster)
+                    + "; give each cluster a directory of its own, or if it was restored from the first, run"
+                    + " 'quoin archive run' with --accept-cluster=" + Long.toHexString(cluster));
+        }
+    }
+}
