@@ -11,6 +11,7 @@ import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -44,7 +45,7 @@ final class InProcessConnection implements AutoCloseable {
         callbacks.allowCoreThreadTimeOut(true);
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
-                .executor(loop)
+                .executor(this::serve)
                 .scheduledExecutorService(loop)
                 .fallbackHandlerRegistry(services)
                 .addStreamTracerFactory(tracer)
@@ -54,6 +55,19 @@ final class InProcessConnection implements AutoCloseable {
                 .executor(callbacks)
                 .scheduledExecutorService(loop)
                 .build();
+    }
+
+    /**
+     * The in-process transport calls this on the client's thread, and an exception would end the client's call as CANCELLED. That
+     * thread may have found the call open just before {@link #close}, and arrive here when the loop has ended.
+     */
+    private void serve(Runnable event) {
+        try {
+            loop.execute(event);
+        } catch (RejectedExecutionException loopEnded) {
+            // It may be the call's last event, which releases its memory.
+            event.run();
+        }
     }
 
     /** Begins to serve. */

@@ -13,10 +13,15 @@ import dev.quoin.calls.ServiceTable;
 import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.caller.CallerOptions;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import io.grpc.BindableService;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -29,6 +34,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -36,6 +42,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -178,6 +185,49 @@ class InProcessApiTest {
                 assertThat(thread.isAlive()).as(name).isFalse();
             }
         }
+    }
+
+    /** As for a client whose thread is delayed inside {@code request} until the channel's bundle has stopped. */
+    @Test
+    void aClientThatAsksForMoreAfterTheLoopHasEndedIsNotCanceled() {
+        CompletableFuture<EventExecutor> loop = new CompletableFuture<>();
+        BindableService watches = () -> ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+                .addMethod(WatchGrpc.getWatchMethod(), (call, headers) -> {
+                    loop.complete(ThreadExecutorMap.currentExecutor());
+                    call.sendHeaders(new Metadata());
+                    call.sendMessage(WatchResponse.getDefaultInstance());
+                    return new ServerCall.Listener<>() {};
+                })
+                .build();
+        services.add(watches, new CallScope());
+        CompletableFuture<Status> end = new CompletableFuture<>();
+        CompletableFuture<Boolean> asked = new CompletableFuture<>();
+        try (InProcessApi api = new InProcessApi(services, tracer)) {
+            ClientCall<WatchRequest, WatchResponse> call = api.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(WatchResponse response) {
+                            var unused = loop.join()
+                                    .shutdownGracefully(0, 0, TimeUnit.SECONDS)
+                                    .awaitUninterruptibly();
+                            try {
+                                call.request(1);
+                            } finally {
+                                asked.complete(true);
+                            }
+                        }
+
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            end.complete(status);
+                        }
+                    },
+                    new Metadata());
+            call.request(1);
+            asked.join();
+        }
+        assertThat(end.join().getCode()).as(end.join().toString()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
