@@ -30,6 +30,9 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final String SHUTDOWN = "the member is shutting down";
 
+    /** A condition may rightly be gone after an update: a singleton's leadership moves while its member restarts. */
+    private static final String CONDITION = "org.osgi.service.condition.Condition";
+
     private final InstalledBundles bundles;
     private final Predicate<Bundle> watched;
     private final ComponentStates states;
@@ -114,7 +117,11 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
             throw new OperationException(
                     "the member fails to start with it: " + reason, "See the member's log for details.");
         }
-        settle(before, type -> before.awaited().contains(type) || (!readiness.isReady() && mayComeLater(type, before)));
+        settle(
+                before,
+                type -> type.equals(CONDITION)
+                        || before.awaited().contains(type)
+                        || (!readiness.isReady() && mayComeLater(type, before)));
         String closed = awaitPorts(before, failure);
         if (!closed.isEmpty()) {
             throw new OperationException(
