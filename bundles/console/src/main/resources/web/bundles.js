@@ -1,4 +1,4 @@
-// The Bundles page: storage backends and bundles.
+// The Bundles page: storage backends, request filters and bundles.
 import { own, sleep } from "./api.js";
 import { action, ask, bad, card, count, fill, good, h, load, muted, progress, size, table } from "./dom.js";
 import { startCommand } from "./failures.js";
@@ -38,6 +38,14 @@ const bundleRow = (bundle) => [
   ),
 ];
 
+const filterRow = ({ bundle, name, required, state, problem, calls, refusals, nanos }) => [
+  h("span", { title: name }, bundle + (required ? " (required)" : "")),
+  h("div", {}, h("span", { class: problem ? "bad" : "good" }, state.toLowerCase()), " ", problem),
+  count(calls),
+  count(refusals),
+  `${(nanos / 1e6 / Math.max(1, calls)).toFixed(2)} ms`,
+];
+
 export function bundlesPage(main, signal) {
   const [content, outcome] = [h("div", { class: "split" }), h("div")];
   const finish = async (step) => {
@@ -64,7 +72,7 @@ export function bundlesPage(main, signal) {
   ];
   let first = true;
   const cards = async () => {
-    const { writable, backends, bundles, step } = await own("parts");
+    const { writable, backends, bundles, filters = [], step } = await own("parts");
     if (first && step && step.outcome === "UNDER_WAY")
       finish(step)
         .catch((error) => bad(error.message))
@@ -79,6 +87,10 @@ export function bundlesPage(main, signal) {
         table(["Name", "Stored in", "State"], backendRows, "No backend is installed."),
       ),
       card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.")),
+      card(
+        "Request filters",
+        table(["Bundle", "State", "Calls", "Refusals", "Time per call"], filters.map(filterRow), "No filters."),
+      ),
     ];
   };
   const draw = () => load(content, cards, true);

@@ -22,6 +22,7 @@ const GAUGES = [
     "The disk of this member's WAL is stalled.",
     "Check the disk and what else writes to it.",
   ],
+  ["quoin_filter_problems", "A request filter of this member is missing or hangs.", "quoin status names it."],
 ];
 
 export function problems(members, status, samples) {

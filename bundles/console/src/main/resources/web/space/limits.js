@@ -19,20 +19,29 @@ function prefixRow(limit) {
   ];
 }
 
-const userRow = ({ user, requestsPerSecond, watchers }) => [
-  names(brief(fromText(user))),
-  ...[requestsPerSecond, watchers].map((max) => (max ? count(max) : "no limit")),
-];
+const maxima = ({ requestsPerSecond, watchers }) =>
+  [requestsPerSecond, watchers].map((max) => (max ? count(max) : "no limit"));
+
+function userRow(limit, use) {
+  const used = use.find(({ user }) => user === limit.user);
+  return [
+    names(brief(fromText(limit.user))),
+    ...maxima(limit),
+    used ? `${used.requestsPerSecond.toFixed(1)} per second, ${count(used.watchers)} watchers` : "",
+  ];
+}
 
 export async function limitsPanel() {
   if (!session.root) return null;
   try {
-    const { prefixes = [], users = [] } = await (await authorized("../quoin/limits")).json();
+    const { prefixes = [], users = [], use = [], ...page } = await (await authorized("../quoin/limits")).json();
+    const userRows = users.map((limit) => userRow(limit, use));
+    if (page.default) userRows.push(["(default)", ...maxima(page.default), ""]);
     const hint = "No prefix has a limit. Set one with quoin limit set --prefix P --keys N --bytes N.";
     return card(
       "Limits",
       table(["Prefix", "Keys", "Size"], prefixes.map(prefixRow), hint),
-      users.length > 0 && table(["User", "Requests per second", "Watchers"], users.map(userRow)),
+      userRows.length > 0 && table(["User", "Requests per second", "Watchers", "Use"], userRows),
     );
   } catch (error) {
     if (error.stopped)

@@ -3,6 +3,7 @@ package dev.quoin.console;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.operations.Step;
+import dev.quoin.api.server.FilterState;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class Bundles {
                                 "durable", backend.durable(),
                                 "size", backend.sizeOnDisk()))
                         .toList());
+        state.put("filters", operations.filters().stream().map(Bundles::fields).toList());
         operations.latest().ifPresent(operation -> state.put("step", fields(operation.step())));
         return Response.json(200, state);
     }
@@ -64,6 +66,18 @@ final class Bundles {
         } catch (OperationException e) {
             return refused(e);
         }
+    }
+
+    private static Map<String, Object> fields(FilterState filter) {
+        return Map.<String, Object>of(
+                "bundle", filter.bundle(),
+                "name", filter.name(),
+                "required", filter.required(),
+                "state", filter.condition().name(),
+                "problem", filter.problem(),
+                "calls", filter.calls(),
+                "refusals", filter.refusals(),
+                "nanos", filter.nanos());
     }
 
     private static Map<String, Object> fields(Step step) {

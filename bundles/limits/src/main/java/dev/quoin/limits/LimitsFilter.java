@@ -9,10 +9,8 @@ import dev.quoin.limits.Refusals.Limit;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -27,31 +25,20 @@ final class LimitsFilter implements RequestFilter {
 
     record PrefixLimit(ByteString prefix, Size max, Supplier<Size> used) {}
 
-    record UserLimit(String user, TokenBucket requests, long watchers) {}
-
+    final UserLimits users;
     private final KeySizes stored;
     private final Refusals refusals;
-    private final LongSupplier nanos;
     private volatile List<PrefixLimit> prefixes = List.of();
-    private volatile Map<String, UserLimit> users = Map.of();
 
     LimitsFilter(KeySizes stored, Refusals refusals, LongSupplier nanos) {
         this.stored = stored;
         this.refusals = refusals;
-        this.nanos = nanos;
+        this.users = new UserLimits(refusals, nanos);
     }
 
-    /** A user whose rate stays the same keeps its bucket. One thread at a time. */
+    /** One thread at a time. */
     void enforce(StoredLimits limits, Function<ByteString, Supplier<Size>> usage) {
-        Map<String, UserLimit> next = new LinkedHashMap<>();
-        limits.users().forEach((user, max) -> {
-            UserLimit known = users.get(user);
-            TokenBucket requests = known != null && known.requests.perSecond() == max.requestsPerSecond()
-                    ? known.requests
-                    : new TokenBucket(max.requestsPerSecond(), nanos.getAsLong());
-            next.put(user, new UserLimit(user, requests, max.watchers()));
-        });
-        users = next;
+        users.enforce(limits);
         prefixes = limits.prefixes().entrySet().stream()
                 .map(limit -> new PrefixLimit(limit.getKey(), limit.getValue(), usage.apply(limit.getKey())))
                 .toList();
@@ -61,21 +48,13 @@ final class LimitsFilter implements RequestFilter {
         return prefixes;
     }
 
-    Collection<UserLimit> users() {
-        return users.values();
+    @Override
+    public boolean defers(FilteredRequest request, Duration waited) throws MemberException {
+        return users.defers(request, waited);
     }
 
     @Override
     public void check(FilteredRequest request) throws MemberException {
-        UserLimit user = users.get(request.user());
-        if (user != null) {
-            if (user.requests.perSecond() > 0 && !user.requests.take(nanos.getAsLong())) {
-                throw refusals.ofUser(user.user, Limit.REQUESTS_PER_SECOND, user.requests.perSecond());
-            }
-            if (user.watchers > 0 && request.watchers() > user.watchers) {
-                throw refusals.ofUser(user.user, Limit.WATCHERS, user.watchers);
-            }
-        }
         Message message = request.message();
         if (!request.puts().isEmpty()) {
             for (PrefixLimit limit : prefixes) {

@@ -8,13 +8,14 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.api.server.WatchRequests;
 import dev.quoin.limits.LimitsFilter.PrefixLimit;
-import dev.quoin.limits.LimitsFilter.UserLimit;
+import dev.quoin.limits.StoredLimits.OfUser;
 import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /quoin/limits}: the limits that this member enforces, and the sizes of their prefixes. For root. */
+/** {@code GET /quoin/limits}: the limits that this member enforces, and their use. For root. */
 final class LimitsPage {
     static final String PATH = "/quoin/limits";
 
@@ -35,7 +36,7 @@ final class LimitsPage {
         limits.member().auth().requireRoot(caller, PATH, new Reply<>() {
             @Override
             public void done(String user) {
-                responder.respond(200, "application/json", json(limits.filter).toString());
+                responder.respond(200, "application/json", json(limits).toString());
             }
 
             @Override
@@ -45,9 +46,9 @@ final class LimitsPage {
         });
     }
 
-    private static JsonObject json(LimitsFilter filter) {
+    private static JsonObject json(MemberLimits limits) {
         JsonArray prefixes = new JsonArray();
-        for (PrefixLimit limit : filter.prefixes()) {
+        for (PrefixLimit limit : limits.filter.prefixes()) {
             Size used = limit.used().get();
             JsonObject row = new JsonObject();
             row.addProperty(
@@ -58,18 +59,33 @@ final class LimitsPage {
             row.addProperty("maxBytes", limit.max().bytes());
             prefixes.add(row);
         }
+        StoredLimits stored = limits.filter.users.limits();
         JsonArray users = new JsonArray();
-        for (UserLimit limit : filter.users()) {
-            JsonObject row = new JsonObject();
-            row.addProperty("user", limit.user());
-            row.addProperty("requestsPerSecond", limit.requests().perSecond());
-            row.addProperty("watchers", limit.watchers());
-            users.add(row);
-        }
+        stored.users().forEach((user, max) -> users.add(row(user, max.requestsPerSecond(), max.watchers())));
         JsonObject page = new JsonObject();
         page.add("prefixes", prefixes);
         page.add("users", users);
+        OfUser defaults = stored.defaults();
+        if (defaults != null) {
+            page.add("default", row(null, defaults.requestsPerSecond(), defaults.watchers()));
+        }
+        JsonArray use = new JsonArray();
+        WatchRequests watches = limits.member().watches();
+        limits.filter.users.rates().forEach((user, rate) -> use.add(row(user, rate, watches.countOf(user))));
+        if (!use.isEmpty()) {
+            page.add("use", use);
+        }
         return page;
+    }
+
+    private static JsonObject row(@Nullable String user, Number requestsPerSecond, long watchers) {
+        JsonObject row = new JsonObject();
+        if (user != null) {
+            row.addProperty("user", user);
+        }
+        row.addProperty("requestsPerSecond", requestsPerSecond);
+        row.addProperty("watchers", watchers);
+        return row;
     }
 
     private static void refuse(HttpResponder responder, MemberException refusal) {

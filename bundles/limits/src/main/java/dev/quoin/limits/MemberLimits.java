@@ -7,26 +7,27 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.mvccpb.KeyValue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the filter of one member in line with the stored limits. It is registered unless there are known to be none: the limits
+ * Keeps the filter of one member in line with the stored limits. It is idle only while there are known to be none: the limits
  * can only be read once the member serves, and the requests that have waited for the member come at that very moment.
  *
  * <p>The limits are polled, because a learner has no watchers, and because a store without any watcher applies faster. Prefixes
@@ -36,8 +37,8 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLimits.class);
     private static final long POLL_MILLIS = 250;
 
-    /** Well below the second that a filter may take. */
-    private static final long FIRST_COUNT_MILLIS_MAX = 600;
+    /** Then requests stop waiting for the first count of a large prefix. */
+    private static final Duration FIRST_COUNT_WAIT_MAX = Duration.ofMillis(600);
 
     /** A first count that is late after fewer chunks than these is late because the member is slow, not because it is large. */
     private static final int LARGE_COUNT_CHUNKS = 6;
@@ -45,9 +46,16 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     private static final long UNREAD = -1;
     private static final long CLOSE_SECONDS_MAX = 2;
 
-    /** Registers a filter, and returns what unregisters it. */
+    /** Registers a filter that is not idle. */
     interface Registry {
-        Runnable register(RequestFilter filter);
+        Registration register(RequestFilter filter);
+    }
+
+    interface Registration {
+        void setIdle(boolean idle);
+
+        /** Returns when the member has stopped calling the filter. */
+        void unregister();
     }
 
     private interface Step {
@@ -57,16 +65,18 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     final LimitsFilter filter;
     private final LocalKeys keys;
     private final Registry registry;
+    private final BooleanSupplier updating;
     private final ScheduledExecutorService polling = thread("quoin-limits");
     private final ScheduledExecutorService counting = thread("quoin-limits-count");
     private volatile boolean closed;
-    private volatile boolean retired;
 
     private final Map<ByteString, PrefixUsage> usages = new ConcurrentHashMap<>();
     private final AtomicBoolean countPending = new AtomicBoolean();
 
-    /** Open once the limits were read and their prefixes counted, or a request has waited for that in vain. */
-    private final CountDownLatch firstCount = new CountDownLatch(1);
+    /** Whether the limits were read and their prefixes counted, or a request has waited for that in vain. */
+    private volatile boolean countedOnce;
+
+    private final AtomicBoolean pollPending = new AtomicBoolean();
 
     private final AtomicLong chunksCounted = new AtomicLong();
 
@@ -76,11 +86,15 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     // Of the polling thread.
     private List<KeyValue> stored = List.of();
     private long readRevision = UNREAD;
+    private boolean served;
 
-    /** Guarded by this. */
-    private @Nullable Runnable unregister;
+    // Guarded by this.
+    private @Nullable Registration registration;
+    private boolean idle;
 
-    MemberLimits(Member member, Refusals refusals, Registry registry) {
+    /** @param updating whether a bundle is being updated, during which requests queue up */
+    MemberLimits(Member member, Refusals refusals, Registry registry, BooleanSupplier updating) {
+        this.updating = updating;
         this.keys = new LocalKeys(member);
         this.filter = new LimitsFilter(keys::sizeOf, refusals, System::nanoTime);
         this.registry = registry;
@@ -101,67 +115,75 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     }
 
     void start() {
-        setRegistered(true);
+        Registration made = registry.register(this);
+        synchronized (this) {
+            registration = made;
+        }
         var unused = polling.scheduleWithFixedDelay(() -> attempt(this::poll), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
-    public void check(FilteredRequest request) throws MemberException {
-        refuseIfRetired();
-        if (firstCount.getCount() > 0 && member().filterSettingsReserved()) {
-            awaitFirstCount();
-        }
-        filter.check(request);
-        // Retiring may have removed the limits under this check.
-        refuseIfRetired();
+    public boolean defers(FilteredRequest request, Duration waited) throws MemberException {
+        refuseIfClosed();
+        boolean unread = !countedOnce && member().filterSettingsReserved() && !hasFirstCount(waited);
+        return unread || filter.defers(request, waited);
     }
 
-    private void refuseIfRetired() throws MemberException {
-        if (retired) {
+    @Override
+    public void check(FilteredRequest request) throws MemberException {
+        filter.check(request);
+        // Closing may have removed the limits under this check.
+        refuseIfClosed();
+    }
+
+    private void refuseIfClosed() throws MemberException {
+        if (closed) {
             throw new MemberException(EtcdError.STOPPED);
         }
     }
 
-    private void awaitFirstCount() throws MemberException {
-        try {
-            polling.execute(() -> attempt(this::poll));
-            if (!firstCount.await(FIRST_COUNT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-                if (chunksCounted.get() < LARGE_COUNT_CHUNKS) {
-                    throw new MemberException(EtcdError.STOPPED, "the member is starting: reading its limits");
-                }
-                // A large prefix must not hold up the member's clients.
-                firstCount.countDown();
+    private boolean hasFirstCount(Duration waited) {
+        if (waited.compareTo(FIRST_COUNT_WAIT_MAX) >= 0 && chunksCounted.get() >= LARGE_COUNT_CHUNKS) {
+            // A large prefix must not hold up the member's clients.
+            countedOnce = true;
+        } else if (pollPending.compareAndSet(false, true)) {
+            try {
+                polling.execute(() -> {
+                    attempt(this::poll);
+                    pollPending.set(false);
+                });
+            } catch (RejectedExecutionException e) {
+                LOG.trace("the limits were stopped", e);
             }
-        } catch (RejectedExecutionException e) {
-            LOG.trace("the limits were stopped", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
+        return countedOnce;
     }
 
     private void poll() throws MemberException {
         if (!member().serving()) {
             // It may come back with other data at the same revision.
             readRevision = UNREAD;
+            served = false;
             return;
         }
         readLimits();
+        if (!served || updating.getAsBoolean()) {
+            filter.users.beginRecovery();
+        }
+        served = true;
+        filter.users.forgetUnused();
         if (usages.isEmpty()) {
-            firstCount.countDown();
+            countedOnce = true;
         } else if (!closed && countPending.compareAndSet(false, true)) {
             counting.execute(this::count);
         }
-        if (!closed) {
-            setRegistered(!filter.prefixes().isEmpty() || !filter.users().isEmpty());
-        }
+        setIdle(filter.users.limits().isEmpty());
     }
 
-    private synchronized void setRegistered(boolean wanted) {
-        if (wanted && unregister == null && !closed) {
-            unregister = registry.register(this);
-        } else if (!wanted && unregister != null) {
-            unregister.run();
-            unregister = null;
+    private synchronized void setIdle(boolean now) {
+        if (now != idle && registration != null && !closed) {
+            idle = now;
+            registration.setIdle(now);
         }
     }
 
@@ -208,7 +230,7 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
             }));
         }
         if (counted) {
-            firstCount.countDown();
+            countedOnce = true;
         }
     }
 
@@ -229,26 +251,32 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     }
 
     /**
-     * The member's service is going. It takes requests until every edge has let go of it, so a filter that is registered stays, and
+     * The member's service is going. It takes requests until every edge has let go of it, so the filter stays registered, and
      * refuses them until {@link #close}.
      */
     void retire() {
-        retired = true;
         stopThreads();
     }
 
     @Override
     public void close() {
+        Registration open;
+        synchronized (this) {
+            open = registration;
+            registration = null;
+        }
+        // First, so that the member holds the requests that this filter can no longer check.
+        if (open != null) {
+            open.unregister();
+        }
         if (!closed) {
             stopThreads();
         }
-        setRegistered(false);
     }
 
     /** They are not interrupted: they may be reading the backend. */
     private void stopThreads() {
         closed = true;
-        firstCount.countDown();
         polling.execute(() -> enforce(StoredLimits.NONE));
         end(polling);
         end(counting);

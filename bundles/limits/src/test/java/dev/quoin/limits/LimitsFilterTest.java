@@ -7,29 +7,23 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.quoin.api.filter.FilteredRequest;
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LimitsFilterTest {
     private static final ByteString PREFIX = ByteString.copyFromUtf8("/a/");
     private static final String NEW = "request_put { key: '/a/new' value: 'v' }";
 
-    private final AtomicLong nanos = new AtomicLong();
-
     /** The prefix holds one key, of 10 bytes. */
     private final LimitsFilter filter = new LimitsFilter(
             key -> key.toStringUtf8().equals("/a/old") ? new Size(1, 10) : Size.ZERO,
             new Refusals(Meters.NONE),
-            nanos::get);
+            () -> 0);
 
-    private record Request(Message message, String user, int watchers, List<PutRequest> puts)
-            implements FilteredRequest {
+    record Request(Message message, String user, int watchers, List<PutRequest> puts) implements FilteredRequest {
         @Override
         public String method() {
             return "any";
@@ -39,30 +33,6 @@ class LimitsFilterTest {
         public boolean isRoot() {
             return false;
         }
-    }
-
-    @Test
-    void aUserGetsASecondsWorthAtOnceAndThenItsRate() throws Exception {
-        limitAlice(2, 0);
-        nanos.addAndGet(60_000_000_000L);
-        read("alice", 0);
-        read("alice", 0);
-        limitAlice(2, 7);
-
-        assertThatThrownBy(() -> read("alice", 0))
-                .hasMessage("etcdserver: limit exceeded: user \"alice\" is limited to 2 requests per second");
-        read("bob", 0);
-        nanos.addAndGet(500_000_000);
-        read("alice", 0);
-        assertThatThrownBy(() -> read("alice", 0)).isInstanceOf(MemberException.class);
-    }
-
-    @Test
-    void refusesTheWatcherBeyondTheLimit() throws Exception {
-        limitAlice(0, 2);
-
-        read("alice", 2);
-        assertThatThrownBy(() -> read("alice", 3)).hasMessageEndingWith("2 watchers");
     }
 
     @Test
@@ -87,18 +57,10 @@ class LimitsFilterTest {
                 .hasMessageEndingWith("2 keys");
     }
 
-    private void limitAlice(long requestsPerSecond, long watchers) {
-        StoredLimits.OfUser max = new StoredLimits.OfUser(requestsPerSecond, watchers);
-        filter.enforce(new StoredLimits(Map.of(), Map.of("alice", max)), prefix -> () -> Size.ZERO);
-    }
-
     private void limitPrefix(long keys, long bytes) {
         filter.enforce(
-                new StoredLimits(Map.of(PREFIX, new Size(keys, bytes)), Map.of()), prefix -> () -> new Size(1, 10));
-    }
-
-    private void read(String user, int watchers) throws MemberException {
-        filter.check(new Request(RangeRequest.getDefaultInstance(), user, watchers, List.of()));
+                new StoredLimits(Map.of(PREFIX, new Size(keys, bytes)), Map.of(), null),
+                prefix -> () -> new Size(1, 10));
     }
 
     private void txn(String text) throws Exception {

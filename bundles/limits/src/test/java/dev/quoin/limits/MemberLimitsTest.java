@@ -8,8 +8,10 @@ import dev.quoin.api.filter.FilteredRequest;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,30 +20,29 @@ import org.junit.jupiter.api.Test;
 /** The first and last requests, on a member whose limits have not been read. */
 class MemberLimitsTest {
     private final FilteredRequest request = answering(
-            FilteredRequest.class, Map.of("user", "", "puts", List.of(), "message", RangeRequest.getDefaultInstance()));
+            FilteredRequest.class,
+            Map.of("user", "", "isRoot", true, "puts", List.of(), "message", RangeRequest.getDefaultInstance()));
+
+    private final List<RequestFilter> registered = new CopyOnWriteArrayList<>();
 
     @Test
-    void theyPassWhereNoLimitCanBeSet() {
+    void theyPassWhereNoLimitCanBeSet() throws MemberException {
         try (MemberLimits limits = unread(false)) {
+            assertThat(limits.defers(request, Duration.ZERO)).isFalse();
             assertThatCode(() -> limits.check(request)).doesNotThrowAnyException();
         }
     }
 
     @Test
-    void theyDoNotPassBecauseTheMemberIsSlow() {
+    void theyWaitHoweverSlowTheMemberIs() throws MemberException {
         try (MemberLimits limits = unread(true)) {
-            assertThatThrownBy(() -> limits.check(request)).hasMessageEndingWith("reading its limits");
+            assertThat(limits.defers(request, Duration.ofSeconds(30))).isTrue();
         }
     }
 
     @Test
     void theLastOnesDoNotPassBecauseTheMemberIsGoing() {
-        List<RequestFilter> registered = new CopyOnWriteArrayList<>();
-        Member member = answering(Member.class, Map.of("serving", false, "filterSettingsReserved", true));
-        try (MemberLimits limits = new MemberLimits(member, new Refusals(Meters.NONE), filter -> {
-            registered.add(filter);
-            return () -> registered.remove(filter);
-        })) {
+        try (MemberLimits limits = unread(true)) {
             limits.start();
             limits.retire();
             assertThat(registered).containsExactly(limits);
@@ -50,9 +51,33 @@ class MemberLimitsTest {
         assertThat(registered).isEmpty();
     }
 
-    private static MemberLimits unread(boolean reserved) {
+    @Test
+    void oneThatOutlastsTheBundleDoesNotPassForLackOfLimits() {
+        MemberLimits limits = unread(true);
+        limits.start();
+        limits.close();
+
+        assertThatThrownBy(() -> limits.check(request)).hasMessage("etcdserver: server stopped");
+    }
+
+    private MemberLimits unread(boolean reserved) {
         Member member = answering(Member.class, Map.of("serving", false, "filterSettingsReserved", reserved));
-        return new MemberLimits(member, new Refusals(Meters.NONE), filter -> () -> {});
+        return new MemberLimits(member, new Refusals(Meters.NONE), this::register, () -> false);
+    }
+
+    private MemberLimits.Registration register(RequestFilter filter) {
+        registered.add(filter);
+        return new MemberLimits.Registration() {
+            @Override
+            public void setIdle(boolean idle) {
+                throw new AssertionError("the limits have not been read");
+            }
+
+            @Override
+            public void unregister() {
+                registered.remove(filter);
+            }
+        };
     }
 
     private static <T> T answering(Class<T> type, Map<String, Object> answers) {

@@ -32,8 +32,23 @@ class StoredLimitsTest {
         StoredLimits limits = StoredLimits.of(
                 List.of(limit("prefixes//a/", value), limit("users/alice", "{\"watchers\":3}")), ignored::add);
 
-        assertThat(limits).isEqualTo(new StoredLimits(Map.of(), Map.of("alice", new StoredLimits.OfUser(0, 3))));
+        assertThat(limits).isEqualTo(new StoredLimits(Map.of(), Map.of("alice", new StoredLimits.OfUser(0, 3)), null));
         assertThat(ignored).singleElement().asString().contains("prefixes//a/");
+    }
+
+    @Test
+    void theDefaultFillsInWhatAUserLacksAndSparesRoot() {
+        StoredLimits limits = StoredLimits.of(
+                List.of(
+                        limit("default", "{\"requestsPerSecond\":10,\"watchers\":5}"),
+                        limit("users/alice", "{\"watchers\":0}")),
+                ignored::add);
+
+        assertThat(limits.of("alice", false)).isEqualTo(new StoredLimits.OfUser(10, 0));
+        assertThat(limits.of("bob", false)).isEqualTo(new StoredLimits.OfUser(10, 5));
+        assertThat(limits.of("admin", true)).isNull();
+        assertThat(limits.of("", true)).isNull();
+        assertThat(ignored).isEmpty();
     }
 
     @Test

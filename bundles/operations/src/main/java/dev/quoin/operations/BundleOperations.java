@@ -7,6 +7,7 @@ import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -58,16 +59,32 @@ final class BundleOperations implements Operations {
 
     @Override
     public MemberState member() {
+        String unfiltered = filters().stream()
+                .filter(FilterState::failsReadiness)
+                .map(FilterState::problem)
+                .collect(Collectors.joining("; "));
         boolean ready = tools.readiness.isReady() && tools.missing.missing().isEmpty();
         return new MemberState(
                 config.name(),
                 tools.tracker.version(),
                 OperationsWiring.directory(config),
-                ready,
-                ready ? "" : reason(),
+                ready && unfiltered.isEmpty(),
+                ready ? unfiltered : reason(),
                 tools.tracker.figures(),
                 tools.tracker.engine(),
                 tools.missing.missing());
+    }
+
+    @Override
+    public List<FilterState> filters() {
+        return tools.tracker.filters();
+    }
+
+    /** Adds to the result of a stop or an uninstall that the member requires the bundle's filter. */
+    private String orRequired(String bundle, String result) {
+        boolean required = filters().stream()
+                .anyMatch(filter -> filter.required() && filter.bundle().equals(bundle));
+        return required ? result + "; requests wait for its filter, because --required-filters names it" : result;
     }
 
     private String reason() {
@@ -115,7 +132,9 @@ final class BundleOperations implements Operations {
             throw new OperationException("the operations bundle cannot stop itself", "Stop the member instead.");
         }
         tools.replacement.check(target);
-        return tools.thread.begin(named("stop", target), operation -> tools.startStop.stop(target));
+        return tools.thread.begin(
+                named("stop", target),
+                operation -> orRequired(InstalledBundles.name(target), tools.startStop.stop(target)));
     }
 
     @Override
@@ -148,7 +167,9 @@ final class BundleOperations implements Operations {
             throw new OperationException(
                     "busy: the store is being copied", "Wait for it (quoin follow) or cancel it (quoin cancel).");
         }
-        return tools.thread.begin(named("uninstall", target), operation -> tools.uninstaller.uninstall(target));
+        return tools.thread.begin(
+                named("uninstall", target),
+                operation -> orRequired(InstalledBundles.name(target), tools.uninstaller.uninstall(target)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.Backends;
 import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.operations.MemberState.Figures;
 import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
@@ -112,6 +113,11 @@ final class MemberTracker {
             Thread.currentThread().interrupt();
             return Figures.NONE;
         }
+    }
+
+    List<FilterState> filters() {
+        Member present = member;
+        return present == null ? List.of() : present.filters();
     }
 
     /** What a starting member waits for, else the empty string. */

@@ -12,7 +12,6 @@ import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
 import dev.quoin.operations.bundles.SingleVersions;
 import dev.quoin.operations.bundles.UnsatisfiedReferences;
-import dev.quoin.operations.bundles.WithheldBundles;
 import dev.quoin.operations.work.AddedBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
@@ -40,6 +39,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.hooks.resolver.ResolverHookFactory;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.slf4j.Logger;
@@ -70,6 +70,8 @@ final class OperationsWiring implements AutoCloseable {
     private AdminSocket socket;
     private Path socketDirectory;
     private final BundleListener bundleListener = this::changed;
+    /** Synchronous, so that a late event cannot undo the record of the next stop. */
+    private final SynchronousBundleListener startListener = this::forgetStop;
     /** SCR signals a component's change of state by modifying a property of its own service. */
     private final ServiceListener componentListener = event -> questions.later(this::look);
 
@@ -100,10 +102,7 @@ final class OperationsWiring implements AutoCloseable {
         check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context));
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
         missing = new MissingBundles(
-                lacks::find,
-                readiness::failure,
-                failedComponents,
-                new WithheldBundles(context.getProperty(Constants.FRAMEWORK_UUID)));
+                lacks::find, readiness::failure, failedComponents, context.getProperty(Constants.FRAMEWORK_UUID));
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components, missing);
         BundleStates states = new BundleStates(
@@ -162,6 +161,7 @@ final class OperationsWiring implements AutoCloseable {
     void start() {
         warnOfDataDirectory();
         context.addBundleListener(bundleListener);
+        context.addBundleListener(startListener);
         try {
             context.addServiceListener(
                     componentListener, "(objectClass=" + ServiceComponentRuntime.class.getName() + ")");
@@ -209,6 +209,12 @@ final class OperationsWiring implements AutoCloseable {
         pages.show();
     }
 
+    private void forgetStop(BundleEvent event) {
+        if (event.getType() == BundleEvent.STARTING || event.getType() == BundleEvent.UNINSTALLED) {
+            missing.stopped(InstalledBundles.name(event.getBundle()), false);
+        }
+    }
+
     private void changed(BundleEvent event) {
         if (!InstalledBundles.isOurs(event.getBundle())
                 && Components.offers(event.getBundle()).stream()
@@ -231,6 +237,7 @@ final class OperationsWiring implements AutoCloseable {
     public void close() {
         questions.ignoreEvents();
         context.removeBundleListener(bundleListener);
+        context.removeBundleListener(startListener);
         context.removeServiceListener(componentListener);
         hook.unregister();
         failures.unregister();

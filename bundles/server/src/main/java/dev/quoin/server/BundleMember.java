@@ -4,6 +4,7 @@ import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
@@ -12,23 +13,27 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.filter.FilterChain;
 import dev.quoin.server.scope.Dispatcher;
 import dev.quoin.server.scope.Scope;
 import dev.quoin.server.scope.ScopedV2;
 import dev.quoin.server.scope.ScopedWatches;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** The member as one bundle sees it; see the package {@code scope}. */
 final class BundleMember implements Member, AutoCloseable {
     private final MemberSupervisor supervisor;
+    private final FilterChain filters;
     private final LongSupplier warningUnaryMillis;
     private final Scope scope;
     private final Dispatcher requests;
     private final ScopedWatches watches;
 
-    BundleMember(MemberSupervisor supervisor, LongSupplier warningUnaryMillis, String bundle) {
+    BundleMember(MemberSupervisor supervisor, FilterChain filters, LongSupplier warningUnaryMillis, String bundle) {
         this.supervisor = supervisor;
+        this.filters = filters;
         this.warningUnaryMillis = warningUnaryMillis;
         this.scope = new Scope(supervisor.status, bundle);
         this.requests = new Dispatcher(scope);
@@ -93,6 +98,11 @@ final class BundleMember implements Member, AutoCloseable {
             throw new MemberException(EtcdError.STOPPED);
         }
         return server.requests.auth.filterSettingsReserved();
+    }
+
+    @Override
+    public List<FilterState> filters() {
+        return filters.states();
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.operations.Absence;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.http.DebugVarsHandler;
 import dev.quoin.server.http.Health;
@@ -60,7 +61,8 @@ public final class ClientRoutes implements HttpHandler {
     public ClientRoutes() {
         Supplier<Optional<Health>> source = this::health;
         health = new HealthHandler(source, this::waitingFor, meters);
-        ready = new ReadyHandler(source, this::waitingFor, this::absence, this::settingsProblems, meters);
+        ready = new ReadyHandler(
+                source, this::waitingFor, this::absence, this::settingsProblems, this::filters, meters);
     }
 
     @Reference(
@@ -153,6 +155,11 @@ public final class ClientRoutes implements HttpHandler {
     private List<String> settingsProblems() {
         SettingsCheck check = settings;
         return check == null ? List.of() : check.problems();
+    }
+
+    private List<FilterState> filters() {
+        MemberComponent present = member;
+        return present == null ? List.of() : present.filters();
     }
 
     private Optional<Health> health() {

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.filter.RequestFilter;
@@ -21,8 +22,10 @@ import dev.quoin.server.loop.ThreadExecutors;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
@@ -36,11 +39,12 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class DependenciesComponent {
 
     private final RelayedMeters meters = new RelayedMeters();
-    private final FilterChain filters = new FilterChain(new ThreadExecutors());
+    private final FilterChain filters;
     private final MemberDependencies dependencies;
 
     @Activate
     public DependenciesComponent(
+            BundleContext context,
             @Reference Rafts rafts,
             @Reference WriteAheadLogs logs,
             @Reference SnapshotFiles snapshots,
@@ -57,6 +61,9 @@ public final class DependenciesComponent {
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     AuthStores auth) {
+        StartConditions conditions = StartConditions.of(context);
+        filters = FilterChain.inFramework(
+                context, () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED), new ThreadExecutors(), meters);
         dependencies = new MemberDependencies(
                 rafts,
                 logs,
@@ -96,6 +103,11 @@ public final class DependenciesComponent {
 
     void unbindFilter(Map<String, Object> properties) {
         filters.remove(properties);
+    }
+
+    @Deactivate
+    void stop() {
+        filters.close();
     }
 
     MemberDependencies all() {

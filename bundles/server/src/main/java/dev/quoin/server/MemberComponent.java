@@ -1,9 +1,12 @@
 package dev.quoin.server;
 
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.filter.FilterChain;
+import java.util.List;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -29,18 +32,22 @@ public final class MemberComponent {
     private final MemberSupervisor supervisor;
     private final MemberService service;
     private final BundleContext context;
+    private final FilterChain filters;
     private volatile long warningUnaryMillis;
 
     @Activate
     public MemberComponent(@Reference DependenciesComponent dependencies, BundleContext context, MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
         this.context = context;
+        filters = dependencies.all().filters();
+        filters.require(MemberOptions.requiredFilters(config));
         supervisor = new MemberSupervisor(
                 MemberOptions.of(config),
                 dependencies.all(),
                 new FrameworkNotifier(context),
                 StartConditions.of(context));
-        service = new MemberService(context, bundle -> new BundleMember(supervisor, () -> warningUnaryMillis, bundle));
+        service = new MemberService(
+                context, bundle -> new BundleMember(supervisor, filters, () -> warningUnaryMillis, bundle));
         supervisor.start(service.ready());
     }
 
@@ -48,6 +55,7 @@ public final class MemberComponent {
     @Modified
     void modified(MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
+        filters.require(MemberOptions.requiredFilters(config));
         supervisor.configure(MemberOptions.of(config));
     }
 
@@ -60,5 +68,9 @@ public final class MemberComponent {
     /** For this bundle's HTTP handlers. */
     MemberStatus status() {
         return supervisor.status;
+    }
+
+    List<FilterState> filters() {
+        return filters.states();
     }
 }

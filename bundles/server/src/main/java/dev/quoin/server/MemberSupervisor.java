@@ -283,6 +283,7 @@ final class MemberSupervisor {
             try {
                 step("comparing its data with the other members");
                 opened.checkData();
+                dependencies.filters().expectDeclared();
                 return opened;
             } catch (IOException | BootException | RuntimeException | LinkageError e) {
                 opened.close();

@@ -26,6 +26,10 @@ final class StartConditions {
         return new StartConditions(role -> isMet(context, role));
     }
 
+    boolean isMet(String role) {
+        return met.test(role);
+    }
+
     /** Returns true when the condition is met, and false if the start is no longer wanted before that. */
     boolean await(String role, BooleanSupplier wanted) {
         while (wanted.getAsBoolean()) {

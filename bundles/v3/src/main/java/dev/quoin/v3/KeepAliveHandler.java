@@ -50,7 +50,7 @@ final class KeepAliveHandler implements ServerCallHandler<LeaseKeepAliveRequest,
         private boolean asked;
         private boolean renewing;
         private boolean halfClosed;
-        private boolean ended;
+        private volatile boolean ended;
 
         Stream(ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Caller caller, boolean requiresLeader) {
             this.call = call;
@@ -82,6 +82,11 @@ final class KeepAliveHandler implements ServerCallHandler<LeaseKeepAliveRequest,
             try {
                 Member member = slot.require(false);
                 member.leases().keepAlive(caller, request, new Reply<>() {
+                    @Override
+                    public long nanosLeft() {
+                        return ended ? 0 : Long.MAX_VALUE;
+                    }
+
                     @Override
                     public void done(LeaseKeepAliveResponse response) {
                         shared.loop().run(() -> answer(response));

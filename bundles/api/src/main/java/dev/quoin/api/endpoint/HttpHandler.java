@@ -30,6 +30,14 @@ public interface HttpHandler {
     }
 
     /**
+     * Whether the handler lacks a service of another bundle. While a bundle is being updated, its requests on a client listener then
+     * wait. Called on an event loop, repeatedly while a request waits.
+     */
+    default boolean lacksService() {
+        return false;
+    }
+
+    /**
      * Whether a request may use the memory budget's reserve: a health check, a keep-alive, or a request that frees memory. Called on
      * an event loop.
      */

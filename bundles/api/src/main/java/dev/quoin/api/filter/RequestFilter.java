@@ -1,6 +1,7 @@
 package dev.quoin.api.filter;
 
 import dev.quoin.api.server.MemberException;
+import java.time.Duration;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -8,6 +9,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * asked in the order of their {@code service.ranking}, the highest first, and the first refusal ends the request. They
  * come and go while the member serves. They never run when an entry is applied, so members with different filters hold
  * the same data.
+ *
+ * <p>While a filter is absent and expected, the requests that it would see wait for it: during an update, and while its component
+ * waits for a service or has failed. So a filter that reads keys in order to start must do that as {@code Caller.LOCAL}.
  *
  * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's
  * requests that concern only keys under {@link #SETTINGS_PREFIX} or that get, add or delete {@link #SETTINGS_ROLE}.
@@ -19,9 +23,15 @@ public interface RequestFilter {
 
     /**
      * Service property, {@code true} or {@code false} (the default): whether {@code LeaseKeepAlive}, {@code LeaseRevoke}, {@code
-     * DeleteRange}, {@code Compact} and transactions that delete and do not put pass without waiting for the filter.
+     * DeleteRange}, {@code Compact} and transactions whose only operations are deletes pass without waiting for the filter.
      */
     String SKIP_ESSENTIAL = "quoin.filter.skip-essential";
+
+    /**
+     * Service property, {@code true} or {@code false} (the default): whether the filter has no rules at present. It then sees no
+     * request and costs nothing, but unlike one that is unregistered it satisfies {@code --required-filters}.
+     */
+    String IDLE = "quoin.filter.idle";
 
     /** Where filters keep their settings in the cluster. They are keys like any other until {@link #SETTINGS_ROLE} is added. */
     String SETTINGS_PREFIX = "_quoin/filters/";
@@ -40,4 +50,16 @@ public interface RequestFilter {
      * @throws MemberException to refuse the request; the client gets its code and text
      */
     void check(FilteredRequest request) throws MemberException;
+
+    /**
+     * Whether the request has to wait. Called before {@link #check}, on the same terms. The member holds a deferred request without a
+     * thread and asks again, at first after a few milliseconds and later twice a second. The request fails with {@code UNAVAILABLE}
+     * at its deadline, or after a minute.
+     *
+     * @param waited for how long the member has held the request so far, for any filter
+     * @throws MemberException to refuse the request
+     */
+    default boolean defers(FilteredRequest request, Duration waited) throws MemberException {
+        return false;
+    }
 }

@@ -4,7 +4,7 @@
  * <p>Provided by any bundle, such as {@code limits}; consumed by {@code server}.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.filter;
 

@@ -20,4 +20,9 @@ public interface Absence {
     default List<String> failedComponents() {
         return List.of();
     }
+
+    /** The bundles that were stopped by command and have not started since, by symbolic name. */
+    default List<String> stopped() {
+        return List.of();
+    }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.api.operations;
 
 import dev.quoin.api.backend.InstalledBackend;
+import dev.quoin.api.server.FilterState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -74,5 +75,10 @@ public interface Operations {
     /** A line for each component that failed to activate, with the cause, by the symbolic name of its bundle. */
     default Map<String, List<String>> failedComponents() {
         return Map.of();
+    }
+
+    /** The member's request filters; empty while there is no member. */
+    default List<FilterState> filters() {
+        return List.of();
     }
 }

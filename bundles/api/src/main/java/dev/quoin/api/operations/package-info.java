@@ -4,7 +4,7 @@
  * their callers what is missing.
  */
 @Export
-@Version("1.0.2")
+@Version("1.0.3")
 @NullMarked
 package dev.quoin.api.operations;
 

@@ -1,6 +1,7 @@
 package dev.quoin.api.server;
 
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -91,6 +92,11 @@ public interface Member {
      */
     default boolean filterSettingsReserved() throws MemberException {
         throw new MemberException(EtcdError.STOPPED);
+    }
+
+    /** The request filters that are registered, expected or required, by bundle and name. */
+    default List<FilterState> filters() {
+        return List.of();
     }
 
     /** The v2 tree. Empty while the member is not {@link #serving}. */

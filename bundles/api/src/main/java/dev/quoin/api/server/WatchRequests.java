@@ -43,4 +43,9 @@ public interface WatchRequests {
             Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
         authorize(caller, request, reply);
     }
+
+    /** How many counted watchers a user has on this member; 0 while it is not serving. */
+    default int countOf(String user) {
+        return 0;
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
@@ -122,7 +123,7 @@ final class Router {
         }
     }
 
-    /** Whether the request has to wait: for the member, or for a handler that is being replaced. */
+    /** Whether the request has to wait: for the member, or for a handler or its service that is being replaced. */
     boolean waits() {
         HttpRequest request = parsed;
         if (request == null || !site.listener().equals("client") || isPreflight()) {
@@ -134,7 +135,8 @@ final class Router {
             return gate.replacing() && !isProbe(request);
         }
         try {
-            return gate.closed() && entry.handler().waitsForMember(request);
+            HttpHandler handler = entry.handler();
+            return (gate.closed() && handler.waitsForMember(request)) || (gate.replacing() && handler.lacksService());
         } catch (RuntimeException | Error e) {
             failed(request, e);
             return false;

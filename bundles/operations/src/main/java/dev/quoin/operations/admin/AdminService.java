@@ -16,6 +16,8 @@ import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListBundlesResponse;
 import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
+import dev.quoin.rpc.admin.ListFiltersRequest;
+import dev.quoin.rpc.admin.ListFiltersResponse;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsResponse;
 import dev.quoin.rpc.admin.OperationEvent;
@@ -48,6 +50,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 .filter(step -> !step.isLast())
                 .ifPresent(step -> status.setOperation(Messages.event(step)));
         answer(observer, status.build());
+    }
+
+    @Override
+    public void listFilters(ListFiltersRequest request, StreamObserver<ListFiltersResponse> observer) {
+        ListFiltersResponse.Builder response = ListFiltersResponse.newBuilder();
+        operations.filters().forEach(filter -> response.addFilters(Messages.filter(filter)));
+        answer(observer, response.build());
     }
 
     @Override

@@ -5,9 +5,11 @@ import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.FeatureState;
 import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.Step;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.rpc.admin.Backend;
 import dev.quoin.rpc.admin.Bundle;
 import dev.quoin.rpc.admin.Feature;
+import dev.quoin.rpc.admin.Filter;
 import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.admin.StatusResponse;
 import java.util.Locale;
@@ -46,6 +48,19 @@ final class Messages {
                 .setState(state.condition().name().toLowerCase(Locale.ROOT))
                 .setReason(state.reason())
                 .setUpdated(state.updated())
+                .build();
+    }
+
+    static Filter filter(FilterState state) {
+        return Filter.newBuilder()
+                .setBundle(state.bundle())
+                .setName(state.name())
+                .setRequired(state.required())
+                .setState(state.condition().name().toLowerCase(Locale.ROOT))
+                .setProblem(state.problem())
+                .setCalls(state.calls())
+                .setRefusals(state.refusals())
+                .setNanos(state.nanos())
                 .build();
     }
 

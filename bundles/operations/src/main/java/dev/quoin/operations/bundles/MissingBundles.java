@@ -16,20 +16,20 @@ public final class MissingBundles implements Absence {
     private final FailedComponents components;
     private final Supplier<List<String>> finder;
     private final Supplier<String> failure;
-    private final WithheldBundles withheld;
+    private final BundleNames withheld;
+    private final BundleNames stopped;
     private volatile List<String> missing = List.of();
     private volatile boolean replacing;
 
     /**
      * @param finder lists what is missing, and may block
      * @param failure supplies the reason why the member failed, or the empty string
+     * @param framework its UUID
      */
     public MissingBundles(
-            Supplier<List<String>> finder,
-            Supplier<String> failure,
-            FailedComponents components,
-            WithheldBundles withheld) {
-        this.withheld = withheld;
+            Supplier<List<String>> finder, Supplier<String> failure, FailedComponents components, String framework) {
+        this.withheld = BundleNames.withheld(framework);
+        this.stopped = BundleNames.stopped(framework);
         this.components = components;
         this.finder = finder;
         this.failure = failure;
@@ -81,6 +81,20 @@ public final class MissingBundles implements Absence {
     /** Sets whether an update is in progress, during which missing bundles are expected back. */
     public void replacing(boolean now) {
         replacing = now;
+    }
+
+    @Override
+    public List<String> stopped() {
+        return stopped.names();
+    }
+
+    /** Sets whether a bundle counts as stopped by command, so that no request waits for its filters. */
+    public void stopped(String name, boolean byCommand) {
+        if (byCommand) {
+            stopped.add(name);
+        } else {
+            stopped.remove(name);
+        }
     }
 
     /** Reports a bundle as missing until {@link #giveBack}, because the member was stopped to wait for it. */

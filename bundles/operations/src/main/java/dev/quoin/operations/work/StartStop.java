@@ -129,6 +129,8 @@ public final class StartStop {
     public String stop(Bundle bundle) throws OperationException {
         String name = InstalledBundles.name(bundle);
         if (bundle.getState() != Bundle.ACTIVE) {
+            // After a failed update, requests wait for the bundle's filters until this is recorded.
+            missing.stopped(name, true);
             return "already stopped";
         }
         if (AWAITED.contains(name)) {
@@ -136,6 +138,7 @@ public final class StartStop {
             missing.withhold(name);
         }
         halt(bundle);
+        missing.stopped(name, true);
         missing.look();
         if (!missing.missing().isEmpty()) {
             return "stopped; the member is not serving: " + missing.reason();

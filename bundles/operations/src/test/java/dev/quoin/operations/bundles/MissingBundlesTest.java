@@ -13,7 +13,7 @@ final class MissingBundlesTest {
             () -> found,
             () -> failure,
             new FailedComponents(List::of, Runnable::run),
-            new WithheldBundles(UUID.randomUUID().toString()));
+            UUID.randomUUID().toString());
 
     @Test
     void namesWhatIsMissingAndWhatBringsItBack() {

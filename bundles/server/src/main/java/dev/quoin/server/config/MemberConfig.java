@@ -95,6 +95,8 @@ public @interface MemberConfig {
 
     boolean fence$_$corrupt$_$member() default true;
 
+    String[] required$_$filters() default {};
+
     long raft$_$read$_$timeout() default 5_000;
 
     long raft$_$write$_$timeout() default 5_000;

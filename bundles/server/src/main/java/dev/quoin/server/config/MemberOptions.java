@@ -194,6 +194,11 @@ public record MemberOptions(
     }
 
     /** A list may arrive as an array or as one comma-separated string. */
+    /** The bundles of {@code --required-filters}. They belong to the filter chain, which outlasts restarts of the member. */
+    public static List<String> requiredFilters(MemberConfig config) {
+        return split(config.required$_$filters());
+    }
+
     private static List<String> split(String[] values) {
         return List.of(String.join(",", values).split(",", -1)).stream()
                 .map(String::trim)

@@ -49,8 +49,7 @@ public record ClientRequest(String method, Message message, String user, boolean
     /** See {@link RequestFilter#SKIP_ESSENTIAL}. */
     boolean isEssential() {
         if (message instanceof TxnRequest txn) {
-            return operations(txn).noneMatch(RequestOp::hasRequestPut)
-                    && operations(txn).anyMatch(RequestOp::hasRequestDeleteRange);
+            return operations(txn).findAny().isPresent() && operations(txn).allMatch(RequestOp::hasRequestDeleteRange);
         }
         return message instanceof LeaseKeepAliveRequest
                 || message instanceof LeaseRevokeRequest

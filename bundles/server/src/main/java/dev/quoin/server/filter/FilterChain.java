@@ -1,112 +1,130 @@
 package dev.quoin.server.filter;
 
 import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.server.filter.FilterTable.Link;
 import dev.quoin.server.loop.MemberExecutors;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
+import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The registered filters, in the order of their ranking. It outlasts restarts of the member. Any thread. */
-public final class FilterChain {
+/**
+ * Takes each request through the filters in the order of their ranking, and holds it at one that is absent or defers it. It
+ * outlasts restarts of the member. Any thread.
+ */
+public final class FilterChain implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FilterChain.class);
-    private static final Comparator<Link> ORDER =
-            Comparator.comparingInt(Link::ranking).reversed().thenComparingLong(Link::id);
 
-    private final MemberExecutors executors;
-    private volatile List<Link> links = List.of();
+    /** A deferred request pauses for a quarter of the time that it has waited, up to this. */
+    private static final long PAUSE_MILLIS_MAX = 500;
 
-    /** @param methods empty for all */
-    private record Link(long id, int ranking, Set<String> methods, boolean skipsEssential, FilterRunner runner) {
-        boolean sees(ClientRequest request) {
-            return (methods.isEmpty() || methods.contains(request.method()))
-                    && !(skipsEssential && request.isEssential());
-        }
+    private final FilterTable table;
+    private final HeldRequests held;
+
+    /** For a member outside a framework. */
+    public FilterChain(MemberExecutors executors) {
+        this(executors, new FilterBundles.None(), Meters.NONE);
     }
 
-    public FilterChain(MemberExecutors executors) {
-        this.executors = executors;
+    FilterChain(MemberExecutors executors, FilterBundles bundles, Meters meters) {
+        this.table = new FilterTable(executors, bundles, meters);
+        this.held = new HeldRequests(executors);
+        meters.gauge(
+                "quoin_filter_held_requests",
+                "The number of requests that wait for an absent filter, or that a filter has deferred.",
+                held::count);
+        meters.gauge(
+                "quoin_filter_problems",
+                "The number of request filters that are missing or have calls that do not return.",
+                () -> table.states().stream()
+                        .filter(state -> state.failsReadiness() || state.condition() == FilterState.Condition.DEGRADED)
+                        .count());
+    }
+
+    /** For a member in a framework. {@code bundlesStarted} is false while the launcher starts or refreshes bundles. */
+    public static FilterChain inFramework(
+            BundleContext context, BooleanSupplier bundlesStarted, MemberExecutors executors, Meters meters) {
+        return new FilterChain(executors, new FrameworkBundles(context, bundlesStarted), meters);
     }
 
     /** Adds a filter with the properties of its service, or takes the changed properties of a known one. */
-    public synchronized void put(RequestFilter filter, Map<String, ?> properties) {
-        long id = id(properties);
-        Link known = find(id);
-        Link link = new Link(
-                id,
-                properties.get("service.ranking") instanceof Integer ranking ? ranking : 0,
-                strings(properties.get(RequestFilter.METHODS)),
-                Boolean.parseBoolean(String.valueOf(properties.get(RequestFilter.SKIP_ESSENTIAL))),
-                known == null ? new FilterRunner(filter, executors) : known.runner);
-        links = Stream.concat(without(id), Stream.of(link)).sorted(ORDER).toList();
+    public void put(RequestFilter filter, Map<String, ?> properties) {
+        table.put(filter, properties);
     }
 
-    /** Removes a filter. Requests queued for it pass on to the next; its running calls get a bounded time to finish. */
+    /** Its running calls get a bounded time to finish. Other requests wait if it is expected back, and else pass on. */
     public void remove(Map<String, ?> properties) {
-        Link gone;
-        synchronized (this) {
-            gone = find(id(properties));
-            links = without(id(properties)).toList();
-        }
-        if (gone != null) {
-            gone.runner.close();
-        }
+        table.remove(properties);
     }
 
+    /** Sets the bundles without whose filters requests wait, whatever the reason. */
+    public void require(List<String> bundles) {
+        table.require(bundles);
+    }
+
+    /** Makes requests wait for the filters that have not started yet. To be called before the member serves; may block. */
+    public void expectDeclared() {
+        table.expectDeclared();
+    }
+
+    public List<FilterState> states() {
+        return table.states();
+    }
+
+    /** Whether every request passes at once. */
     public boolean isEmpty() {
-        return links.isEmpty();
+        return table.links().isEmpty();
     }
 
     /** Runs {@code serve} if no filter refuses the request, and fails the reply otherwise. Does not block. */
     public void check(ClientRequest request, Reply<?> reply, Runnable serve) {
-        ask(links.iterator(), request, reply, serve);
+        proceed(new Passage(this, request, reply, serve));
     }
 
-    private static void ask(Iterator<Link> rest, ClientRequest request, Reply<?> reply, Runnable serve) {
-        while (rest.hasNext()) {
-            Link link = rest.next();
-            if (link.sees(request)) {
-                link.runner.submit(request, reply, () -> ask(rest, request, reply, serve));
-                return;
+    @SuppressWarnings("ReferenceEquality") // the table makes a new list for each change
+    void proceed(Passage passage) {
+        List<Link> links = table.links();
+        for (Link link : links) {
+            FilterRunner runner = link.runner();
+            if (passage.passed.contains(runner) || !link.selection().includes(passage.request)) {
+                continue;
             }
+            if (runner == null) {
+                held.hold(passage, link.id().bundle(), () -> table.links() != links);
+            } else {
+                runner.submit(passage);
+            }
+            return;
         }
         try {
-            serve.run();
+            passage.serve.run();
         } catch (RuntimeException | Error e) {
             // This may be a filter's thread, where the API bundle that made the call cannot catch the exception.
-            LOG.atError().addKeyValue("method", request.method()).setCause(e).log("failed to serve a request");
-            reply.failed(
+            LOG.atError()
+                    .addKeyValue("method", passage.request.method())
+                    .setCause(e)
+                    .log("failed to serve a request");
+            passage.reply.failed(
                     new MemberException(EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
         }
     }
 
-    private @Nullable Link find(long id) {
-        return links.stream().filter(link -> link.id == id).findAny().orElse(null);
+    void defer(Passage passage, String filter) {
+        long due = passage.heldMillis + Math.min(passage.heldMillis / 4, PAUSE_MILLIS_MAX);
+        held.hold(passage, filter, () -> passage.heldMillis > due);
     }
 
-    private Stream<Link> without(long id) {
-        return links.stream().filter(link -> link.id != id);
-    }
-
-    private static long id(Map<String, ?> properties) {
-        return (Long) Objects.requireNonNull(properties.get("service.id"));
-    }
-
-    private static Set<String> strings(@Nullable Object property) {
-        Stream<?> values = property instanceof Object[] array
-                ? Arrays.stream(array)
-                : property instanceof Collection<?> collection ? collection.stream() : Stream.ofNullable(property);
-        return Set.copyOf(values.map(String::valueOf).toList());
+    /** Fails the requests that are held, and those that would be. */
+    @Override
+    public void close() {
+        table.close();
+        held.close();
     }
 }

@@ -1,11 +1,11 @@
 package dev.quoin.server.filter;
 
-import dev.quoin.api.filter.FilteredRequest;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.api.server.Reply;
 import dev.quoin.server.loop.MemberExecutors;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,10 +35,12 @@ final class FilterRunner implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     private static final int RUNNING_TICKS_MAX = 10;
     private static final int WAITING_TICKS_MAX = 30;
+    private static final int HUNG_TICKS_MIN = 30;
     private static final int WARNING_TICKS_MIN = 50;
 
     private final RequestFilter filter;
     private final String name;
+    private final FilterCounts counts;
     private final MemberExecutors.Pool pool;
     private final MemberExecutors.Timer timer;
     private final RefusalPacer pacer;
@@ -46,20 +48,21 @@ final class FilterRunner implements AutoCloseable {
     // Guarded by this. The thread that removes a check from a queue or from running answers it.
     private final Map<String, UserQueue> queues = new HashMap<>();
     private final Set<Check> running = new HashSet<>();
+
+    /** The checks whose call has not returned, also those that were refused as late. */
+    private final Set<Check> onThreads = new HashSet<>();
+
     private long ticks;
     private long warnedAt = -WARNING_TICKS_MIN;
     private boolean closed;
 
     private static final class Check {
-        final FilteredRequest request;
-        final Reply<?> reply;
-        final Runnable passed;
+        final Passage passage;
+        long firstTick;
         long lastTick;
 
-        Check(FilteredRequest request, Reply<?> reply, Runnable passed) {
-            this.request = request;
-            this.reply = reply;
-            this.passed = passed;
+        Check(Passage passage) {
+            this.passage = passage;
         }
     }
 
@@ -75,8 +78,9 @@ final class FilterRunner implements AutoCloseable {
         }
     }
 
-    FilterRunner(RequestFilter filter, MemberExecutors executors) {
+    FilterRunner(RequestFilter filter, FilterCounts counts, MemberExecutors executors) {
         this.filter = filter;
+        this.counts = counts;
         this.name = filter.getClass().getName();
         this.pool = executors.pool("quoin-filter", THREADS, TURNS_WAITING_MAX);
         this.timer = executors.timer("quoin-filter-timer");
@@ -84,19 +88,39 @@ final class FilterRunner implements AutoCloseable {
         timer.every(TICK_MILLIS, this::refuseLate);
     }
 
-    /** Either runs {@code passed} or fails the reply, once. */
-    void submit(FilteredRequest request, Reply<?> reply, Runnable passed) {
-        enqueue(new Check(request, reply, passed)).run();
+    String name() {
+        return name;
+    }
+
+    /** Lets the request proceed, defers it or fails it, once. After {@link #close} it proceeds without having passed this filter. */
+    void submit(Passage passage) {
+        enqueue(new Check(passage)).run();
+    }
+
+    /** {@code ACTIVE}, {@code DEGRADED} or {@code HUNG}. */
+    synchronized Condition condition() {
+        List<ClientRequest> hung = onThreads.stream()
+                .filter(check -> ticks - check.firstTick >= HUNG_TICKS_MIN)
+                .map(check -> check.passage.request)
+                .toList();
+        // Without authentication all clients are one user.
+        long ofAllClients = hung.stream()
+                .filter(request -> request.isRoot() && request.user().isEmpty())
+                .count();
+        if (hung.size() == THREADS || ofAllClients == USER_THREADS_MAX) {
+            return Condition.HUNG;
+        }
+        return hung.isEmpty() ? Condition.ACTIVE : Condition.DEGRADED;
     }
 
     /** Queues a check, and returns an action to run outside the lock. */
     private synchronized Runnable enqueue(Check check) {
         if (closed) {
-            return check.passed;
+            return check.passage::proceed;
         }
-        UserQueue queue = queues.computeIfAbsent(check.request.user(), UserQueue::new);
+        UserQueue queue = queues.computeIfAbsent(check.passage.request.user(), UserQueue::new);
         if (queue.waiting.size() >= USER_WAITING_MAX) {
-            return () -> check.reply.failed(new MemberException(EtcdError.TOO_MANY_REQUESTS));
+            return check.passage::overflow;
         }
         check.lastTick = ticks + WAITING_TICKS_MAX;
         queue.waiting.add(check);
@@ -115,7 +139,7 @@ final class FilterRunner implements AutoCloseable {
         synchronized (this) {
             stranded = endTurn(queue) ? List.copyOf(queue.waiting) : List.of();
         }
-        stranded.forEach(check -> check.reply.failed(new MemberException(EtcdError.TOO_MANY_REQUESTS)));
+        stranded.forEach(check -> check.passage.overflow());
     }
 
     private void takeTurn(UserQueue queue) {
@@ -135,7 +159,9 @@ final class FilterRunner implements AutoCloseable {
         Check check = queue.waiting.poll();
         if (check != null) {
             check.lastTick = ticks + RUNNING_TICKS_MAX;
+            check.firstTick = ticks;
             running.add(check);
+            onThreads.add(check);
         }
         return check;
     }
@@ -153,34 +179,48 @@ final class FilterRunner implements AutoCloseable {
     }
 
     private void run(Check check) {
-        MemberException refusal = refusal(check.request);
+        counts.called();
+        long began = System.nanoTime();
+        Runnable outcome = ask(check.passage);
+        counts.returned(System.nanoTime() - began);
         synchronized (this) {
+            onThreads.remove(check);
             if (!running.remove(check)) {
                 return;
             }
         }
-        if (refusal == null) {
-            check.passed.run();
-        } else if (refusal.code() == EtcdError.Code.RESOURCE_EXHAUSTED) {
-            pacer.refuse(check.request.user(), () -> check.reply.failed(refusal));
-        } else {
-            check.reply.failed(refusal);
-        }
+        outcome.run();
     }
 
-    private @Nullable MemberException refusal(FilteredRequest request) {
+    /** Calls the filter, and returns what is to become of the request. */
+    private Runnable ask(Passage passage) {
         try {
-            filter.check(request);
-            return null;
+            if (filter.defers(passage.request, Duration.ofMillis(passage.heldMillis))) {
+                return () -> passage.defer(this);
+            }
+            filter.check(passage.request);
+            return () -> {
+                passage.passed.add(this);
+                passage.proceed();
+            };
         } catch (MemberException refusal) {
-            return refusal;
+            return () -> refuse(passage, refusal);
         } catch (Throwable failure) {
             warn("a request filter failed; refused the request", failure);
-            return new MemberException(
-                    EtcdError.Code.INTERNAL, "etcdserver: request filter " + name + " failed; see the member's log");
+            String text = "etcdserver: request filter " + name + " failed; see the member's log";
+            return () -> refuse(passage, new MemberException(EtcdError.Code.INTERNAL, text));
         } finally {
             // The request is served on this thread, and an interrupt would close the backend's files.
             Thread.interrupted();
+        }
+    }
+
+    private void refuse(Passage passage, MemberException refusal) {
+        counts.refused();
+        if (refusal.code() == EtcdError.Code.RESOURCE_EXHAUSTED) {
+            pacer.refuse(passage.request.user(), () -> passage.reply.failed(refusal));
+        } else {
+            passage.reply.failed(refusal);
         }
     }
 
@@ -201,7 +241,7 @@ final class FilterRunner implements AutoCloseable {
             warn("a request filter is too slow; refused the request", null);
             MemberException refusal = new MemberException(
                     EtcdError.Code.UNAVAILABLE, "etcdserver: request filter " + name + " did not answer in time");
-            late.forEach(check -> check.reply.failed(refusal));
+            late.forEach(check -> refuse(check.passage, refusal));
         }
     }
 
@@ -226,7 +266,7 @@ final class FilterRunner implements AutoCloseable {
                 queue.waiting.clear();
             }
         }
-        waiting.forEach(check -> check.passed.run());
+        waiting.forEach(check -> check.passage.proceed());
         pacer.close();
         pool.close();
         timer.close();
@@ -235,6 +275,6 @@ final class FilterRunner implements AutoCloseable {
             unanswered = List.copyOf(running);
             running.clear();
         }
-        unanswered.forEach(check -> check.reply.failed(new MemberException(EtcdError.TIMEOUT)));
+        unanswered.forEach(check -> check.passage.proceed());
     }
 }

@@ -1,4 +1,4 @@
-/** Asks the registered request filters about a request, each on threads of its own. */
+/** Asks the registered request filters about a request, each on threads of its own, and holds it while one is absent. */
 @NullMarked
 package dev.quoin.server.filter;
 

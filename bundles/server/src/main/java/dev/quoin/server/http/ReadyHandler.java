@@ -3,6 +3,7 @@ package dev.quoin.server.http;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.FilterState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * {@code /livez} and {@code /readyz}, at every level. They run all their named checks, or the one in the path; with
@@ -19,6 +21,7 @@ import java.util.function.Supplier;
 public final class ReadyHandler {
 
     private static final String BUNDLES = "bundles";
+    private static final String FILTERS = "request_filters";
     private static final String CORRUPTION = "data_corruption";
     private static final String LOG_DISK = "log_disk";
     private static final String REPLICAS = "replica_hash";
@@ -33,6 +36,7 @@ public final class ReadyHandler {
     private final Supplier<String> waitingFor;
     private final Supplier<String> absence;
     private final Supplier<List<String>> settings;
+    private final Supplier<List<FilterState>> filters;
     private final Meters meters;
     private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
@@ -46,7 +50,9 @@ public final class ReadyHandler {
             Supplier<String> waitingFor,
             Supplier<String> absence,
             Supplier<List<String>> settings,
+            Supplier<List<FilterState>> filters,
             Meters meters) {
+        this.filters = filters;
         this.settings = settings;
         this.meters = meters;
         this.health = health;
@@ -89,10 +95,19 @@ public final class ReadyHandler {
             warn(lines, checks, REPLICAS, member.difference());
             warn(lines, checks, STORED, member.fence().isEmpty() ? member.damage() : "");
         });
+        warn(lines, checks, FILTERS, filterProblems(false));
         if (withSettings) {
             settings.get().forEach(problem -> lines.append("[!]settings warning: " + problem + "\n"));
         }
         return lines.toString();
+    }
+
+    private String filterProblems(boolean failing) {
+        return filters.get().stream()
+                .filter(filter ->
+                        filter.failsReadiness() == failing && !filter.problem().isEmpty())
+                .map(FilterState::problem)
+                .collect(Collectors.joining("; "));
     }
 
     private static void warn(StringBuilder lines, List<String> checks, String check, String warning) {
@@ -127,8 +142,17 @@ public final class ReadyHandler {
 
     private static List<String> ready(boolean from35) {
         return from35
-                ? List.of(BUNDLES, CORRUPTION, LOG_DISK, REPLICAS, STORED, SERIALIZABLE, LINEARIZABLE, NON_LEARNER)
-                : List.of(BUNDLES, CORRUPTION, LOG_DISK, REPLICAS, STORED, SERIALIZABLE, LINEARIZABLE);
+                ? List.of(
+                        BUNDLES,
+                        FILTERS,
+                        CORRUPTION,
+                        LOG_DISK,
+                        REPLICAS,
+                        STORED,
+                        SERIALIZABLE,
+                        LINEARIZABLE,
+                        NON_LEARNER)
+                : List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, SERIALIZABLE, LINEARIZABLE);
     }
 
     /** Runs the checks, and gives the listener the error of each that failed, by name. */
@@ -138,6 +162,10 @@ public final class ReadyHandler {
         String lacking = absence.get();
         if (!lacking.isEmpty()) {
             errors.put(BUNDLES, lacking);
+        }
+        String unfiltered = filterProblems(true);
+        if (!unfiltered.isEmpty()) {
+            errors.put(FILTERS, unfiltered);
         }
         String step = waitingFor.get();
         // As in etcd, a member that runs is live without a quorum: restarting it would not help.

@@ -67,6 +67,12 @@ public final class ScopedWatches implements WatchRequests {
                 (member, checked) -> member.watches().authorize(request, checked));
     }
 
+    @Override
+    public int countOf(String user) {
+        MemberRequests member = scope.source().serving();
+        return member == null ? 0 : member.watcherCounts().getOrDefault(user, 0);
+    }
+
     /** As in etcd, permissions are checked only when a watcher is created. */
     private static Call call(Caller caller, WatchCreateRequest request, @Nullable CountedWatchStream stream) {
         ByteString key = request.getKey().isEmpty() ? LEAST_KEY : request.getKey();

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the filter does when permissions change while a read is under way. */
 class AuthorizationFilterTest {
-    private static final Map<String, Long> SERVICE = Map.of("service.id", 1L);
+    private static final Map<String, Long> SERVICE = Map.of("service.id", 1L, "service.bundleid", 1L);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final MapStore store = new MapStore();

@@ -1,11 +1,13 @@
 package dev.quoin.server.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
@@ -80,6 +82,25 @@ class FilterChainTest {
     }
 
     @Test
+    void aFilterIsHungOnceNoClientHasAThreadLeft() {
+        add(request -> released.join(), Map.of());
+
+        send(FilterRunner.USER_THREADS_MAX, "alice");
+        await().atMost(PATIENCE).until(() -> condition() == Condition.DEGRADED);
+        for (int i = 0; i < FilterRunner.USER_THREADS_MAX; i++) {
+            chain.check(new ClientRequest("Put", PUT, "", true, 0), new FutureReply<>(), () -> {});
+        }
+        await().atMost(PATIENCE).until(() -> condition() == Condition.HUNG);
+
+        released.complete(true);
+        await().atMost(PATIENCE).until(() -> condition() == Condition.ACTIVE);
+    }
+
+    private Condition condition() {
+        return chain.states().get(0).condition();
+    }
+
+    @Test
     void aFloodOverflowsOnlyItsSendersQueue() {
         add(
                 request -> {
@@ -149,6 +170,11 @@ class FilterChainTest {
                 send("", "Txn", TextFormat.parse(delete + nestedPut, TxnRequest.class)),
                 EtcdError.Code.UNKNOWN,
                 "seen");
+        String readAndUnusedDelete = "success { request_range {} } failure { request_delete_range {} }";
+        assertRefused(
+                send("", "Txn", TextFormat.parse(readAndUnusedDelete, TxnRequest.class)),
+                EtcdError.Code.UNKNOWN,
+                "seen");
     }
 
     @Test
@@ -165,6 +191,7 @@ class FilterChainTest {
     private void add(RequestFilter filter, Map<String, Object> properties) {
         Map<String, Object> all = new HashMap<>(properties);
         all.put("service.id", (long) registered.size());
+        all.put("service.bundleid", (long) registered.size());
         registered.add(all);
         chain.put(filter, all);
     }

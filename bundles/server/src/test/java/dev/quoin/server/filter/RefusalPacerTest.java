@@ -13,6 +13,7 @@ import dev.quoin.server.loop.ThreadExecutors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -84,15 +85,18 @@ class RefusalPacerTest {
         RequestFilter full = request -> {
             throw MemberException.exhausted("full");
         };
-        try (FilterRunner runner = new FilterRunner(full, executors)) {
+        Map<String, Long> service = Map.of("service.id", 1L, "service.bundleid", 1L);
+        try (FilterChain chain = new FilterChain(executors)) {
+            chain.put(full, service);
             FutureReply<String> reply = new FutureReply<>();
-            runner.submit(
+            chain.check(
                     new ClientRequest("Put", PutRequest.getDefaultInstance(), "a", false, 0),
                     reply,
                     () -> reply.done(""));
 
             assertThatThrownBy(reply::join).hasMessageEndingWith("full");
             assertThat(pause).isCompletedWithValue(RefusalPacer.PAUSE_MILLIS);
+            chain.remove(service);
         }
     }
 

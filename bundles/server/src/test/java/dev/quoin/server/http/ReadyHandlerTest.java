@@ -6,6 +6,8 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState;
+import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -27,8 +29,9 @@ class ReadyHandlerTest {
     private String step = "";
     private String absence = "";
     private List<String> settings = List.of();
+    private List<FilterState> filters = List.of();
     private final ReadyHandler page =
-            new ReadyHandler(() -> present, () -> step, () -> absence, () -> settings, Meters.NONE);
+            new ReadyHandler(() -> present, () -> step, () -> absence, () -> settings, () -> filters, Meters.NONE);
 
     @Test
     void namesABadSettingWithoutFailing() {
@@ -43,12 +46,27 @@ class ReadyHandlerTest {
     }
 
     @Test
+    void aFilterFailsItOnlyIfItIsMissingOrRefusesEverything() {
+        for (Condition condition : List.of(Condition.UPDATING, Condition.DEGRADED)) {
+            filters = List.of(new FilterState("b", "f", false, condition, "trouble", 0, 0, 0));
+            assertThat(ask("/readyz")).startsWith("200 ").contains("[!]request_filters warning: trouble\n");
+        }
+        for (Condition condition : List.of(Condition.MISSING, Condition.HUNG)) {
+            filters = List.of(new FilterState("b", "f", false, condition, "trouble", 0, 0, 0));
+            assertThat(ask("/readyz")).startsWith("503 ").contains("[-]request_filters failed: trouble\n");
+            assertThat(ask("/readyz?exclude=request_filters")).isEqualTo("200 ok\n");
+            assertThat(ask("/livez")).isEqualTo("200 ok\n");
+        }
+    }
+
+    @Test
     void aMemberThatIsWellSaysNoMoreThanThatUnlessAskedFor() {
         assertThat(ask("/readyz")).isEqualTo("200 ok\n");
         assertThat(ask("/livez")).isEqualTo("200 ok\n");
         assertThat(ask("/livez?verbose")).isEqualTo("200 [+]serializable_read ok\nok\n");
         assertThat(ask("/readyz?verbose")).isEqualTo("""
                         200 [+]bundles ok
+                        [+]request_filters ok
                         [+]data_corruption ok
                         [+]log_disk ok
                         [+]replica_hash ok
@@ -73,6 +91,7 @@ class ReadyHandlerTest {
         member.refusal = new MemberException(EtcdError.TIMEOUT);
         assertThat(ask("/readyz")).isEqualTo("""
                         503 [-]bundles failed: dev.quoin.v3 is not running
+                        [+]request_filters ok
                         [-]data_corruption failed: alarm CORRUPT activated
                         [-]log_disk failed: entries up to 9 are missing
                         [-]replica_hash failed: fenced: the majority has other data; ask for help
@@ -98,7 +117,7 @@ class ReadyHandlerTest {
         assertThat(ask("/readyz?exclude=log_disk")).isEqualTo("200 ok\n");
         assertThat(ask("/readyz?exclude=log_disk&exclude=linearizable_read&verbose"))
                 .isEqualTo(
-                        "200 [+]bundles ok\n[+]data_corruption ok\n[+]replica_hash ok\n[+]stored_records ok\n[+]serializable_read ok\nok\n");
+                        "200 [+]bundles ok\n[+]request_filters ok\n[+]data_corruption ok\n[+]replica_hash ok\n[+]stored_records ok\n[+]serializable_read ok\nok\n");
         assertThat(ask("/readyz/non_learner")).isEqualTo("404 404 page not found\n");
         assertThat(ask("/livez/log_disk")).isEqualTo("404 404 page not found\n");
     }
@@ -128,7 +147,7 @@ class ReadyHandlerTest {
     void aDifferenceBetweenMembersIsAWarningThatFailsNobody() {
         member.difference = "member 2 has other data at index 7";
         assertThat(ask("/readyz"))
-                .startsWith("200 [+]bundles ok\n[+]data_corruption ok\n")
+                .startsWith("200 [+]bundles ok\n[+]request_filters ok\n[+]data_corruption ok\n")
                 .endsWith("""
                         [+]linearizable_read ok
                         [!]replica_hash warning: member 2 has other data at index 7
@@ -148,6 +167,7 @@ class ReadyHandlerTest {
         absence = "";
         assertThat(ask("/readyz")).isEqualTo("""
                         503 [+]bundles ok
+                        [+]request_filters ok
                         [+]data_corruption ok
                         [+]log_disk ok
                         [+]replica_hash ok

@@ -1,7 +1,9 @@
 package dev.quoin.shell.commands;
 
 import com.google.gson.JsonObject;
+import dev.quoin.rpc.admin.Filter;
 import dev.quoin.rpc.admin.ListBundlesRequest;
+import dev.quoin.rpc.admin.ListFiltersRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
@@ -9,7 +11,9 @@ import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
@@ -23,14 +27,16 @@ final class StatusCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private QuoinCommand quoin;
 
-    private record Report(StatusResponse status, List<String> problems, List<String> failures) {}
+    private record Report(StatusResponse status, List<String> problems, List<String> failures, List<Filter> filters) {}
 
     @Override
     public Integer call() throws Exception {
-        Report report = quoin.target.query(stub ->
-                new Report(stub.status(StatusRequest.getDefaultInstance()), settingsProblems(stub), failures(stub)));
-        quoin.target.print(
-                quoin.target.isJson() ? json(report) : table(report.status(), report.problems(), report.failures()));
+        Report report = quoin.target.query(stub -> new Report(
+                stub.status(StatusRequest.getDefaultInstance()),
+                settingsProblems(stub),
+                failures(stub),
+                filters(stub)));
+        quoin.target.print(quoin.target.isJson() ? json(report) : table(report));
         return report.status().getReady() && report.failures().isEmpty() ? 0 : 1;
     }
 
@@ -42,12 +48,21 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static List<String> settingsProblems(AdminGrpc.AdminBlockingStub stub) {
+        return unlessUnknown(() -> stub.listSettingsProblems(ListSettingsProblemsRequest.getDefaultInstance())
+                .getProblemsList());
+    }
+
+    private static List<Filter> filters(AdminGrpc.AdminBlockingStub stub) {
+        return unlessUnknown(
+                () -> stub.listFilters(ListFiltersRequest.getDefaultInstance()).getFiltersList());
+    }
+
+    /** Empty if the member is of an earlier release, which does not have the call. */
+    private static <T> List<T> unlessUnknown(Supplier<List<T>> call) {
         try {
-            return stub.listSettingsProblems(ListSettingsProblemsRequest.getDefaultInstance())
-                    .getProblemsList();
+            return call.get();
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                // An older member does not check its settings.
                 return List.of();
             }
             throw e;
@@ -58,15 +73,18 @@ final class StatusCommand implements Callable<Integer> {
         JsonObject object = MessageJson.json(report.status()).getAsJsonObject();
         object.add("settings_problems", MessageJson.json(report.problems()));
         object.add("failed_components", MessageJson.json(report.failures()));
+        object.add("filters", MessageJson.json(report.filters()));
         return object + "\n";
     }
 
-    static String table(StatusResponse status, List<String> problems, List<String> failures) {
+    private static String table(Report report) {
+        StatusResponse status = report.status();
+        List<String> failures = report.failures();
         TextTable table = new TextTable("MEMBER", status.getName());
         String serving = failures.isEmpty() ? "serving" : "degraded: a component failed";
         table.row("state", status.getReady() ? serving : "not serving: " + status.getReason());
         failures.forEach(failure -> table.row("failed", failure));
-        problems.forEach(problem -> table.row("bad setting", problem));
+        report.problems().forEach(problem -> table.row("bad setting", problem));
         table.row("data directory", status.getDataDir());
         // The zeros of a member that is away would read as a store that has lost everything.
         if (!status.getMemberId().isEmpty()) {
@@ -78,6 +96,12 @@ final class StatusCommand implements Callable<Integer> {
             table.row("backend", status.getBackend());
             table.row("size, in use", Sizes.bytes(status.getSizeOnDisk()) + ", " + Sizes.bytes(status.getSizeInUse()));
         }
+        for (Filter filter : report.filters()) {
+            table.row("filter", describe(filter));
+            if (!filter.getProblem().isEmpty() && !status.getReason().contains(filter.getProblem())) {
+                table.row("", filter.getProblem());
+            }
+        }
         if (status.hasOperation()) {
             table.row(
                     "in progress",
@@ -85,6 +109,19 @@ final class StatusCommand implements Callable<Integer> {
                             + status.getOperation().getStep());
         }
         return table.toString();
+    }
+
+    private static String describe(Filter filter) {
+        String name = filter.getBundle() + (filter.getName().isEmpty() ? "" : " (" + filter.getName() + ")");
+        return String.format(
+                Locale.ROOT,
+                "%s: %s%s; %d calls, %d refusals, %.2f ms a call",
+                name,
+                filter.getState(),
+                filter.getRequired() ? ", required" : "",
+                filter.getCalls(),
+                filter.getRefusals(),
+                filter.getNanos() / 1e6 / Math.max(1, filter.getCalls()));
     }
 
     private static String leader(StatusResponse status) {

@@ -11,12 +11,15 @@ import dev.quoin.api.settings.SettingsCheck;
 import io.grpc.Channel;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Puts the gateway on the client listeners, in front of a member's or a proxy's channel. */
@@ -37,11 +40,10 @@ public final class GatewayComponent implements StreamingHttpHandler {
     private final Gateway gateway = new Gateway();
     private volatile GatewayConfig config;
 
-    @Reference(
-            target = "(|(quoin.role=" + ServiceRoles.API + ")(quoin.role=" + ServiceRoles.PROXY + "))",
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policyOption = ReferencePolicyOption.GREEDY)
-    private volatile @Nullable Channel channel;
+    /** The channel, and the bundle that serves its calls. */
+    private record Api(Channel channel, @Nullable Bundle bundle) {}
+
+    private volatile @Nullable Api api;
 
     /** Only asked for its version. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
@@ -51,6 +53,23 @@ public final class GatewayComponent implements StreamingHttpHandler {
     public GatewayComponent(GatewayConfig config) {
         this.config = config;
         gateway.limitCalls(config.max$_$concurrent$_$streams());
+    }
+
+    @Reference(
+            target = "(|(quoin.role=" + ServiceRoles.API + ")(quoin.role=" + ServiceRoles.PROXY + "))",
+            name = "channel",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    synchronized void bindChannel(Channel channel, ServiceReference<Channel> reference) {
+        api = new Api(channel, reference.getBundle());
+    }
+
+    synchronized void unbindChannel(Channel channel) {
+        Api bound = api;
+        if (bound != null && bound.channel.equals(channel)) {
+            api = null;
+        }
     }
 
     @Modified
@@ -65,6 +84,14 @@ public final class GatewayComponent implements StreamingHttpHandler {
     @Deactivate
     void deactivate() {
         gateway.abortCalls();
+    }
+
+    /** A bundle that is stopping still has its channel, and is about to end all calls on it. */
+    @Override
+    public boolean lacksService() {
+        Api bound = api;
+        return config.enable$_$grpc$_$gateway()
+                && (bound == null || bound.bundle == null || bound.bundle.getState() != Bundle.ACTIVE);
     }
 
     @Override
@@ -95,9 +122,10 @@ public final class GatewayComponent implements StreamingHttpHandler {
     private Gateway.Target target() {
         Member present = member;
         GatewayConfig current = config;
+        Api bound = api;
         return new Gateway.Target(
                 current.enable$_$grpc$_$gateway(),
-                channel,
+                bound == null ? null : bound.channel,
                 Version.of(present == null ? current.compatibility$_$level() : present.announcedVersion()),
                 current.max$_$request$_$bytes() + GRPC_OVERHEAD_BYTES);
     }

@@ -60,7 +60,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private @Nullable Member member;
     private @Nullable WatchStream stream;
     private boolean asked;
-    private boolean ended;
+    private volatile boolean ended;
 
     WatchCall(ServerCall<WatchRequest, Frame> call, WatchLoop shared, WatchSettings settings, Caller caller) {
         this.call = call;
@@ -180,7 +180,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         }
         // No further request is read until this one is decided, so that answers keep their order.
         asked = true;
-        WatchPermit permit = new WatchPermit(shared.loop, refusal -> {
+        WatchPermit permit = new WatchPermit(shared.loop, () -> ended, refusal -> {
             asked = false;
             if (!ended) {
                 if (!authorized(open, present.header(), request, refusal)) {

@@ -4,11 +4,13 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.v3.call.EventLoop;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the member's decision on a create request to the stream's event loop: null if it is permitted. */
-record WatchPermit(EventLoop loop, Consumer<@Nullable MemberException> decided) implements Reply<WatchCreateRequest> {
+record WatchPermit(EventLoop loop, BooleanSupplier ended, Consumer<@Nullable MemberException> decided)
+        implements Reply<WatchCreateRequest> {
     /** A refusal as Go prints it, which is what etcd's clients look for; null for a failure that ends the stream. */
     static @Nullable String cancelReason(MemberException refusal) {
         String code =
@@ -20,6 +22,11 @@ record WatchPermit(EventLoop loop, Consumer<@Nullable MemberException> decided) 
                     default -> null;
                 };
         return code == null ? null : "rpc error: code = " + code + " desc = " + refusal.text();
+    }
+
+    @Override
+    public long nanosLeft() {
+        return ended.getAsBoolean() ? 0 : Long.MAX_VALUE;
     }
 
     @Override

@@ -24,7 +24,15 @@ public final class Clients {
             @Nullable Path certificate,
             @Nullable Path key,
             boolean skipVerify,
-            String user) {}
+            String user) {
+
+        /** Null if no TLS option is given. */
+        public @Nullable ClientTls tls() throws IOException {
+            return authority != null || certificate != null || key != null || skipVerify
+                    ? ClientTls.fromFiles(authority, certificate, key, skipVerify)
+                    : null;
+        }
+    }
 
     /** {@code endpoints} are separated by commas. */
     public static Client connect(String endpoints, Security security) throws IOException, CommandException {
@@ -37,12 +45,9 @@ public final class Clients {
         try {
             ClientBuilder builder = Client.builder().endpoints(endpoints.split(",", -1));
             options.accept(builder);
-            if (security.authority != null
-                    || security.certificate != null
-                    || security.key != null
-                    || security.skipVerify) {
-                builder.tls(ClientTls.fromFiles(
-                        security.authority, security.certificate, security.key, security.skipVerify));
+            ClientTls tls = security.tls();
+            if (tls != null) {
+                builder.tls(tls);
             }
             if (!security.user.isEmpty()) {
                 String[] parts = security.user.split(":", 2);

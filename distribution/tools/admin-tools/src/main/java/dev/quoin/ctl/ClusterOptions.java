@@ -40,12 +40,16 @@ public final class ClusterOptions {
     }
 
     public Client connect() throws IOException, CommandException {
+        return Clients.connect(endpoints(), security());
+    }
+
+    public Clients.Security security() throws CommandException {
         String password = System.getenv("ETCDCTL_PASSWORD");
         String credentials = password == null || user.isEmpty() || user.contains(":") ? user : user + ":" + password;
         if (!credentials.isEmpty() && !credentials.contains(":")) {
             throw new CommandException("--user must be NAME:PASSWORD, or NAME with the password in ETCDCTL_PASSWORD");
         }
-        return Clients.connect(endpoints(), new Clients.Security(authority, certificate, key, false, credentials));
+        return new Clients.Security(authority, certificate, key, false, credentials);
     }
 
     private static @Nullable Path file(String variable) {

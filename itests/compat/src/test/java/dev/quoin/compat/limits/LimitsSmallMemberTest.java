@@ -81,6 +81,15 @@ class LimitsSmallMemberTest {
     }
 
     @Test
+    void theCommandWarnsThatUsersAreNotLimitedWithoutAuthentication() throws IOException {
+        String endpoints = "--endpoints=" + server.endpoint();
+
+        assertThat(server.quoin("limit", "set", "--all-users", "--watchers=1", endpoints))
+                .contains("no effect while authentication is disabled");
+        server.quoin("limit", "remove", "--all-users", endpoints);
+    }
+
+    @Test
     void aMemberWithoutTheAuthBundleNeedsNoRole(@TempDir Path directory) throws IOException {
         try (Server bare = Server.of(Kind.QUOIN, directory.resolve("data"))
                 .embedded()

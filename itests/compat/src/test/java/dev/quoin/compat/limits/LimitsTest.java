@@ -91,7 +91,7 @@ class LimitsTest {
         limit("set", "--prefix", "/p/", "--keys", "2");
         limit("set", "--prefix", "/p/", "--bytes", "30");
         awaitPage("{\"prefix\":\"L3Av\",\"keys\":1,\"bytes\":10,\"maxKeys\":2,\"maxBytes\":30}");
-        assertThat(limit("list")).containsPattern("/p/ +2 +30");
+        assertThat(limit("list")).containsPattern("/p/ +2 +30 +1 +10\n");
         put("alice", "/p/2", "v");
 
         assertThatThrownBy(() -> put("alice", "/p/3", "v"))
@@ -159,6 +159,42 @@ class LimitsTest {
             server.print("--user=flooder:secret", "del", "k");
             server.print("--user=flooder:secret", "lease", "keep-alive", "--once", Long.toHexString(lease));
         }
+    }
+
+    @Test
+    void theCommandTakesUnitsAndWarnsOfALimitWithoutEffect() throws IOException {
+        assertThat(limit("set", "--prefix", "/u/", "--bytes", "100MiB")).isEqualTo("OK\n");
+        assertThat(limit("set", "--for-user", "alice", "--watchers", "1")).isEqualTo("OK\n");
+        assertThat(limit("set", "--for-user", "alcie", "--watchers", "1")).contains("there is no user alcie");
+        assertThat(limit("list")).containsPattern("/u/ +none +104857600").contains("there is no user alcie");
+
+        server.quoin("bundle", "stop", "limits");
+        try {
+            assertThat(limit("set", "--prefix", "/u/", "--keys", "1")).contains("its bundle limits is stopped");
+        } finally {
+            server.quoin("bundle", "start", "limits");
+        }
+    }
+
+    @Test
+    void theDefaultSparesRootAndOnlyDelaysWatchersAboveItsRate() throws Exception {
+        limit("set", "--all-users", "--requests-per-second", "4");
+        awaitPage("\"default\":{\"requestsPerSecond\":4,");
+
+        Watchers burst = new Watchers();
+        for (int i = 0; i < 8; i++) {
+            assertThat(burst.create().getCancelReason()).isEmpty();
+            put("root", "k", "v");
+        }
+        assertThat(limit("list"))
+                .containsPattern("\\(default\\) +4 +none")
+                .containsPattern("watcher +default +default +[0-9.]+ +8\n");
+        assertThatThrownBy(() -> IntStream.range(0, 1_000).forEach(i -> put("alice", "k", "v")))
+                .hasMessageEndingWith("user \"alice\" is limited to 4 requests per second");
+
+        burst.requests.onError(new IOException("gone"));
+        Await.until("no watcher is left", () -> server.page("/metrics").contains("mvcc_watcher_total 0\n"));
+        limit("remove", "--all-users");
     }
 
     @Test
@@ -260,6 +296,11 @@ class LimitsTest {
                 "the closed stream's watcher is released",
                 () -> !second.create().getCanceled());
         assertThat(second.create().getCanceled()).isTrue();
+        long next = put("root", "k", "v") + 1;
+        assertThat(second.ask("create_request { key: 'w' start_revision: " + next + " }")
+                        .getCanceled())
+                .as("a resumed watcher")
+                .isFalse();
         second.requests.onError(new IOException("gone"));
     }
 

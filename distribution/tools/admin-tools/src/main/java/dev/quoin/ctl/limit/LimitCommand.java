@@ -3,8 +3,10 @@ package dev.quoin.ctl.limit;
 import dev.quoin.client.Client;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.shell.commands.QuoinCommand;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -39,11 +41,19 @@ public final class LimitCommand {
         @Option(names = "--for-user", paramLabel = "NAME", description = "The requests of this user.")
         private @Nullable String user;
 
+        @Option(
+                names = "--all-users",
+                description = "The default for each user without the root role. A user's own limits come first.")
+        private boolean allUsers;
+
         String key(CommandSpec spec) {
             String name = prefix == null ? user : prefix;
-            if (name == null || name.isEmpty() || (prefix != null && user != null)) {
+            if (allUsers && name == null) {
+                return LimitKeys.DEFAULT;
+            } else if (allUsers || name == null || name.isEmpty() || (prefix != null && user != null)) {
                 throw new ParameterException(
-                        spec.commandLine(), "give either --prefix or --for-user, with a value that is not empty");
+                        spec.commandLine(),
+                        "give either --prefix or --for-user, with a value that is not empty, or --all-users");
             }
             return (prefix == null ? LimitKeys.USERS : LimitKeys.PREFIXES) + name;
         }
@@ -55,8 +65,9 @@ public final class LimitCommand {
 
         @Option(
                 names = "--bytes",
-                paramLabel = "N",
-                description = "The most bytes of its keys and values, without history.")
+                paramLabel = "SIZE",
+                converter = ByteCount.class,
+                description = "The most bytes of its keys and values, without history, such as 100MiB.")
         private @Nullable Long bytes;
 
         @Option(names = "--requests-per-second", paramLabel = "N", description = "The user's rate, on each member.")
@@ -80,20 +91,25 @@ public final class LimitCommand {
         if (maxima.isEmpty() || ofPrefix.isEmpty() == ofUser.isEmpty()) {
             throw new ParameterException(
                     set.commandLine(),
-                    "--prefix takes --keys and --bytes; --for-user takes --requests-per-second and --watchers");
+                    "--prefix takes --keys and --bytes; --for-user and --all-users take --requests-per-second and --watchers");
         }
         if (maxima.values().stream().anyMatch(max -> max < 0 || max > MAXIMUM_MAX)) {
             throw new ParameterException(set.commandLine(), "a limit must be between 0, for none, and " + MAXIMUM_MAX);
         }
         try (Client client = cluster.connect()) {
             new LimitKeys(client).set(key, maxima);
+            if (subject.prefix == null) {
+                List<String> users = subject.user == null ? List.of() : List.of(subject.user);
+                new LimitedUsers(client).warnings(users).forEach(this::warn);
+            }
+            LimitPages.read(client, cluster.security()).unenforced.forEach(this::warn);
         }
         print(isJson() ? "{}\n" : "OK\n");
     }
 
     @Command(
             name = "remove",
-            description = "Removes the limits of a prefix or a user.",
+            description = "Removes the limits of a prefix or a user, or the default.",
             mixinStandardHelpOptions = true)
     void remove(@Mixin Subject subject, @Mixin ClusterOptions cluster) throws IOException, CommandException {
         String key = subject.key(subcommand("remove"));
@@ -105,17 +121,33 @@ public final class LimitCommand {
         print(isJson() ? "{}\n" : "OK\n");
     }
 
-    @Command(name = "list", description = "Lists the limits.", mixinStandardHelpOptions = true)
+    @Command(name = "list", description = "Lists the limits and their use.", mixinStandardHelpOptions = true)
     void list(@Mixin ClusterOptions cluster) throws IOException, CommandException {
-        LimitList list = new LimitList(spec.commandLine().getErr()::println);
         try (Client client = cluster.connect()) {
-            new LimitKeys(client).list(LimitKeys.PREFIXES).forEach(list::addPrefix);
-            new LimitKeys(client).list(LimitKeys.USERS).forEach(list::addUser);
-            if (new LimitKeys(client).areIgnored()) {
-                spec.commandLine().getErr().println("quoin: " + LimitKeys.NOT_RESERVED);
+            LimitKeys keys = new LimitKeys(client);
+            List<KeyValue> prefixes = keys.list(LimitKeys.PREFIXES);
+            LimitPages pages = LimitPages.read(client, cluster.security());
+            LimitList list = new LimitList(this::warn, pages);
+            prefixes.forEach(list::addPrefix);
+            keys.defaults().ifPresent(list::setDefaults);
+            keys.list(LimitKeys.USERS).forEach(list::addUser);
+            if (keys.areIgnored()) {
+                warn(LimitKeys.NOT_RESERVED);
             }
+            if (list.limitsUsers()) {
+                new LimitedUsers(client).warnings(list.userNames()).forEach(this::warn);
+            }
+            if (list.limitsUsers() || !prefixes.isEmpty()) {
+                pages.unenforced.forEach(this::warn);
+                pages.unread.forEach(this::warn);
+            }
+            print(isJson() ? list.json() + "\n" : list.tables());
         }
-        print(isJson() ? list.json() + "\n" : list.tables());
+    }
+
+    private void warn(String text) {
+        spec.commandLine().getErr().println("quoin: warning: " + text);
+        spec.commandLine().getErr().flush();
     }
 
     private static Map<String, Long> given(

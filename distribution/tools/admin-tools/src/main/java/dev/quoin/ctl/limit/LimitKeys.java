@@ -24,6 +24,7 @@ import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +35,8 @@ record LimitKeys(Client client) {
     private static final String ALL = RequestFilter.SETTINGS_PREFIX + "limits/";
     static final String PREFIXES = ALL + "prefixes/";
     static final String USERS = ALL + "users/";
+    static final String DEFAULT = ALL + "default";
+    static final String NO_AUTH_BUNDLE = "without the auth bundle";
 
     static final String NOT_RESERVED = "members ignore the keys under " + RequestFilter.SETTINGS_PREFIX
             + ", because users other than root may have"
@@ -73,7 +76,7 @@ record LimitKeys(Client client) {
                 return;
             }
         }
-        throw new CommandException("somebody else keeps changing this limit; try again");
+        throw new CommandException("another client keeps changing this limit; try again");
     }
 
     /**
@@ -118,7 +121,7 @@ record LimitKeys(Client client) {
         String failure = failure(role);
         if (failure.equals(EtcdError.ROLE_NOT_FOUND.text())) {
             return false;
-        } else if (!failure.contains("without the auth bundle")) {
+        } else if (!failure.contains(NO_AUTH_BUNDLE)) {
             await(role);
         }
         return true;
@@ -138,7 +141,7 @@ record LimitKeys(Client client) {
     }
 
     /** Waits for a call, and returns why it failed; empty if it did not. */
-    private static String failure(CompletableFuture<?> call) {
+    static String failure(CompletableFuture<?> call) {
         try {
             call.join();
             return "";
@@ -154,6 +157,10 @@ record LimitKeys(Client client) {
 
     List<KeyValue> list(String kind) throws CommandException {
         return await(client.range(Keys.rangeOfPrefix(Keys.of(kind)).build())).getKvsList();
+    }
+
+    Optional<KeyValue> defaults() throws CommandException {
+        return await(client.get(DEFAULT));
     }
 
     private long count(String prefix) throws CommandException {

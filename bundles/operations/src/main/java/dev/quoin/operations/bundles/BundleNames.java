@@ -5,15 +5,27 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The names of the stopped bundles for which the member was stopped. They are kept in a system property, which outlives an
- * update of this bundle but not the process. While it is set, the launcher lets no member start.
+ * A set of bundle names in a system property, which outlives an update of this bundle but not the process.
  */
-public final class WithheldBundles {
+public final class BundleNames {
     private final String property;
 
-    /** @param framework its UUID: one JVM may run several */
-    public WithheldBundles(String framework) {
-        property = "quoin.withheld." + framework;
+    private BundleNames(String property) {
+        this.property = property;
+    }
+
+    /**
+     * The stopped bundles for which the member was stopped. While there are any, the launcher lets no member start.
+     *
+     * @param framework its UUID: one JVM may run several
+     */
+    static BundleNames withheld(String framework) {
+        return new BundleNames("quoin.withheld." + framework);
+    }
+
+    /** The bundles that were stopped by command. */
+    static BundleNames stopped(String framework) {
+        return new BundleNames("quoin.stopped." + framework);
     }
 
     List<String> names() {
