@@ -51,6 +51,7 @@
     <module>bundles/tracing</module>
     <module>bundles/archive</module>
     <module>bundles/limits</module>
+    <module>bundles/oidc</module>
     <module>bundles/client</module>
     <module>bundles/discovery</module>
     <module>bundles/singleton</module>

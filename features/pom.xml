@@ -197,6 +197,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>oidc</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>profiling</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>

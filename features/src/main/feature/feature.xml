@@ -166,6 +166,12 @@
     <bundle start-level="30">mvn:dev.quoin/limits/${project.version}</bundle>
   </feature>
 
+  <feature name="quoin-oidc" version="${project.version}" install="manual"
+           description="Logins with the tokens of OpenID Connect issuers, if oidc-issuers is set">
+    <feature>quoin-auth</feature>
+    <bundle start-level="30">mvn:dev.quoin/oidc/${project.version}</bundle>
+  </feature>
+
   <feature name="quoin-profiling" version="${project.version}" install="manual"
            description="JVM profiles at /debug/pprof/, served if enable-pprof is set">
     <feature>quoin-runtime</feature>
@@ -230,6 +236,7 @@
   <feature name="proxy" version="${project.version}" install="manual" hidden="true"><feature>quoin-proxy</feature></feature>
   <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
   <feature name="limits" version="${project.version}" install="manual" hidden="true"><feature>quoin-limits</feature></feature>
+  <feature name="oidc" version="${project.version}" install="manual" hidden="true"><feature>quoin-oidc</feature></feature>
   <feature name="profiling" version="${project.version}" install="manual" hidden="true"><feature>quoin-profiling</feature></feature>
   <feature name="tracing" version="${project.version}" install="manual" hidden="true"><feature>quoin-tracing</feature></feature>
   <feature name="archive" version="${project.version}" install="manual" hidden="true"><feature>quoin-archive</feature></feature>

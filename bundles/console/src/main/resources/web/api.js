@@ -32,11 +32,14 @@ function logIn() {
         try {
           const body = JSON.stringify({ name: name.value, password: password.value });
           const response = await send("../v3/auth/authenticate", { method: "POST", body });
-          sessionStorage.setItem("token", (await response.json()).token);
-          sessionStorage.setItem("user", name.value);
+          const { token } = await response.json();
+          // An authenticator may give another user than the name that was typed.
+          const { user } = await (await send("api/session", { headers: { Authorization: token } })).json();
+          sessionStorage.setItem("token", token);
+          sessionStorage.setItem("user", user);
           dialog.remove();
           loggingIn = null;
-          if (session.user && session.user !== name.value) location.reload();
+          if (session.user && session.user !== user) location.reload();
           else resolve();
         } catch (error) {
           fill(outcome, failure(error));

@@ -27,7 +27,6 @@ function union(permissions) {
 export async function readSession() {
   const next = await own("session");
   if (next.root) return void Object.assign(session, next, { readable: null, writable: null });
-  next.user = sessionStorage.getItem("user") || next.user;
   const roles = await rolesOf(next.user).catch(() => null);
   if (roles) {
     const permissions = roles.flatMap((role) => role.permissions);

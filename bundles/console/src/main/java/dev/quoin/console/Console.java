@@ -160,7 +160,7 @@ final class Console implements AutoCloseable {
             public void failed(MemberException refusal) {
                 Response response = refusal.code() == EtcdError.Code.PERMISSION_DENIED
                         ? Response.json(
-                                200, Map.<String, Object>of("auth", true, "root", false, "user", caller.commonName()))
+                                200, Map.<String, Object>of("auth", true, "root", false, "user", member.user(caller)))
                         : Response.error(refusal);
                 response.send(responder);
             }

@@ -1,6 +1,7 @@
 package dev.quoin.server;
 
 import dev.quoin.api.server.AuthRequests;
+import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
@@ -89,6 +90,19 @@ final class BundleMember implements Member, AutoCloseable {
     @Override
     public AuthRequests auth() {
         return requests;
+    }
+
+    @Override
+    public String user(Caller caller) {
+        EtcdServer server = supervisor.status.running();
+        return server == null ? "" : server.requests.auth.user(caller);
+    }
+
+    @Override
+    public long loginMillisLeft(Caller caller) {
+        // Without a server, all streams have ended.
+        EtcdServer server = supervisor.status.running();
+        return server == null ? Long.MAX_VALUE : server.requests.auth.loginMillisLeft(caller);
     }
 
     @Override

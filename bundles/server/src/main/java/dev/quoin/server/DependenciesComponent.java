@@ -1,6 +1,7 @@
 package dev.quoin.server;
 
 import dev.quoin.api.auth.AuthStores;
+import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.env.Clock;
@@ -18,6 +19,7 @@ import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.filter.FilterChain;
+import dev.quoin.server.login.Authenticators;
 import dev.quoin.server.loop.ThreadExecutors;
 import java.util.Map;
 import java.util.Random;
@@ -40,6 +42,7 @@ public final class DependenciesComponent {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final FilterChain filters;
+    private final Authenticators authenticators = new Authenticators(new ThreadExecutors());
     private final MemberDependencies dependencies;
 
     @Activate
@@ -80,7 +83,8 @@ public final class DependenciesComponent {
                 new Random(),
                 auth,
                 discovery,
-                filters);
+                filters,
+                authenticators);
     }
 
     /** Dynamic, so that starting or stopping the metrics bundle does not restart the member. */
@@ -108,6 +112,18 @@ public final class DependenciesComponent {
     @Deactivate
     void stop() {
         filters.close();
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            updated = "bindAuthenticator")
+    void bindAuthenticator(Authenticator authenticator, Map<String, Object> properties) {
+        authenticators.put(authenticator, properties);
+    }
+
+    void unbindAuthenticator(Map<String, Object> properties) {
+        authenticators.remove(properties);
     }
 
     MemberDependencies all() {

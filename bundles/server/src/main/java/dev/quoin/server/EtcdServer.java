@@ -139,7 +139,7 @@ final class EtcdServer implements AutoCloseable {
         backend = dependencies.backend();
         clock = dependencies.clock();
         LevelSettings settings = new LevelSettings(options, level);
-        state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options.auth());
+        state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options);
         state.identify(release, booted.remote());
         peers = new PeerPath(settings, dependencies, booted, state, checkpoints, this::removedFromCluster);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);

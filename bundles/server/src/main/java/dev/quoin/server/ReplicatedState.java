@@ -5,6 +5,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
@@ -19,6 +20,8 @@ import dev.quoin.server.apply.Quota;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.login.ExternalLogins;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.policy.AbsentAuthStore;
@@ -42,13 +45,20 @@ record ReplicatedState(
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
-    static ReplicatedState open(Booted booted, MemberDependencies dependencies, MvccOptions options, AuthOptions flags)
+    static ReplicatedState open(
+            Booted booted, MemberDependencies dependencies, MvccOptions options, MemberOptions member)
             throws IOException {
+        AuthOptions flags = member.auth();
+        ExternalLogins logins = new ExternalLogins(
+                dependencies.authenticators(),
+                member.authenticatorAllowRoot(),
+                dependencies.clock()::wallMillis,
+                MemoryBudget.PROCESS);
         AuthStores installed = dependencies.auth();
         AuthStore auth =
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
         try {
-            return open(booted, dependencies.keyValues(), options, auth, flags.clientCertAuth());
+            return open(booted, dependencies.keyValues(), options, auth, logins, flags.clientCertAuth());
         } catch (IOException | RuntimeException | LinkageError e) {
             auth.close();
             throw e;
@@ -56,7 +66,12 @@ record ReplicatedState(
     }
 
     private static ReplicatedState open(
-            Booted booted, MvccStores stores, MvccOptions options, AuthStore auth, boolean clientCertAuth)
+            Booted booted,
+            MvccStores stores,
+            MvccOptions options,
+            AuthStore auth,
+            ExternalLogins logins,
+            boolean clientCertAuth)
             throws IOException {
         CurrentState current =
                 new CurrentState(new State(booted.store(), booted.tree(), stores.open(booted.store(), options)));
@@ -68,7 +83,12 @@ record ReplicatedState(
                 current,
                 membership,
                 alarms,
-                new Authorizer(auth, () -> current.get().keyValues().lessor(), clientCertAuth, membership::appliesFrom),
+                new Authorizer(
+                        auth,
+                        logins,
+                        () -> current.get().keyValues().lessor(),
+                        clientCertAuth,
+                        membership::appliesFrom),
                 new AppliedIndex(booted.snapshot().index()),
                 new AppliedHashes(() -> current.get().keyValues()));
     }
@@ -124,6 +144,7 @@ record ReplicatedState(
 
     void close(StoreEnd end) {
         authorizer.store().close();
+        authorizer.logins().close();
         keyValues().close();
         try {
             end.of(store());

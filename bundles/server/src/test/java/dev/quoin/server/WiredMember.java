@@ -28,6 +28,7 @@ import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.StallingDisk;
 import dev.quoin.server.fixture.WiredPeers;
+import dev.quoin.server.login.Authenticators;
 import dev.quoin.server.loop.ThreadExecutors;
 import dev.quoin.server.scope.Dispatcher;
 import dev.quoin.snapshot.BboltImages;
@@ -60,6 +61,7 @@ final class WiredMember implements AutoCloseable {
     final CrashableDisk disk;
     final StallingDisk stalling;
     final CountedMeters meters = new CountedMeters();
+    final Authenticators authenticators;
     final EtcdServer member;
     final CompletableFuture<Void> ready = new CompletableFuture<>();
     final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
@@ -104,6 +106,7 @@ final class WiredMember implements AutoCloseable {
         this.disk = kept;
         this.stalling = disk;
         MemberDependencies dependencies = dependencies(disk, network, backend, meters, auth);
+        authenticators = dependencies.authenticators();
         member = EtcdServer.open(Flags.options(settings), dependencies, observer(), () -> false);
     }
 

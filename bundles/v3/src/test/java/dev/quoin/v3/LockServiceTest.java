@@ -31,10 +31,21 @@ class LockServiceTest {
     @Test
     void aWaiterWhoseMemberStopsIsToldToTryAgain() throws Exception {
         ScriptedMember member = new ScriptedMember();
-        member.on("txn", (caller, request, reply) -> reply.done(QUEUED));
-        member.on("range", (caller, request, reply) -> reply.done(HOLDER));
         member.permitted = false;
         member.refusal = EtcdError.STOPPED;
+        assertWaitFails(member, "UNAVAILABLE: etcdserver: server stopped");
+    }
+
+    @Test
+    void aWaitEndsWhenItsLoginExpires() throws Exception {
+        ScriptedMember member = new ScriptedMember();
+        member.loginMillisLeft = 1;
+        assertWaitFails(member, "UNKNOWN: etcdserver: invalid auth token: the login has expired");
+    }
+
+    private static void assertWaitFails(ScriptedMember member, String status) throws Exception {
+        member.on("txn", (caller, request, reply) -> reply.done(QUEUED));
+        member.on("range", (caller, request, reply) -> reply.done(HOLDER));
         MemberSlot slot = new MemberSlot();
         slot.set(member);
         Loopback loopback = new Loopback(new LockService(slot));
@@ -45,7 +56,7 @@ class LockServiceTest {
                     .build();
             assertThatThrownBy(
                             () -> LockGrpc.newBlockingStub(loopback.channel()).lock(request))
-                    .hasMessage("UNAVAILABLE: etcdserver: server stopped");
+                    .hasMessage(status);
         } finally {
             loopback.close();
         }

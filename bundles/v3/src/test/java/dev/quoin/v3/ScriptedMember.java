@@ -50,6 +50,7 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     volatile boolean fenced;
     volatile boolean permitted = true;
     volatile EtcdError refusal = EtcdError.PERMISSION_DENIED;
+    volatile long loginMillisLeft = Long.MAX_VALUE;
     volatile WatchListener listener;
     volatile Runnable stopped;
 
@@ -112,6 +113,11 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     @Override
     public MaintenanceRequests maintenance() {
         return scripted(MaintenanceRequests.class);
+    }
+
+    @Override
+    public long loginMillisLeft(Caller caller) {
+        return loginMillisLeft;
     }
 
     @Override

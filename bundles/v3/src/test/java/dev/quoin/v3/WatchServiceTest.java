@@ -85,6 +85,15 @@ class WatchServiceTest {
     }
 
     @Test
+    void endsWhenItsLoginExpires() throws Exception {
+        member.loginMillisLeft = 1;
+        create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
+        assertThat(next().getCreated()).isTrue();
+        assertThat(answers.status().asException())
+                .hasMessage("UNAVAILABLE: etcdserver: invalid auth token: the login has expired");
+    }
+
+    @Test
     void sendsBatchesOfItsWatchersOnly() throws Exception {
         create(WatchCreateRequest.newBuilder().setKey(bytes("a")).setWatchId(7));
         next();

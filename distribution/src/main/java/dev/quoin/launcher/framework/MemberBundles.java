@@ -24,7 +24,8 @@ public final class MemberBundles {
             new Option("enable-grpc-gateway", "v3.gateway", "gateway"),
             new Option("enable-console", "console", "console"),
             new Option("enable-pprof", "profiling", "profiling"),
-            new Option("enable-distributed-tracing", "tracing", "tracing"));
+            new Option("enable-distributed-tracing", "tracing", "tracing"),
+            new Option("oidc-issuers", "oidc", "oidc"));
 
     private MemberBundles() {}
 
@@ -47,12 +48,18 @@ public final class MemberBundles {
         }
         for (Option option : OPTIONS) {
             if (settings.explicit().contains(option.flag)
-                    && settings.isOn(option.flag)
+                    && isSet(settings, option.flag)
                     && !has(bundles, option.bundle)) {
                 warnings.accept("--" + option.flag + " has no effect: the bundle " + option.bundle
                         + " is not installed; add the feature " + option.feature + WHERE);
             }
         }
+    }
+
+    private static boolean isSet(Settings settings, String flag) {
+        return flag.startsWith("enable-")
+                ? settings.isOn(flag)
+                : !settings.text(flag).isEmpty();
     }
 
     public static boolean has(List<Bundle> bundles, String shortName) {

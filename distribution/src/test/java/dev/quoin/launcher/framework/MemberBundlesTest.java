@@ -8,6 +8,7 @@ import dev.quoin.settings.flags.FlagTable;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,22 @@ final class MemberBundlesTest {
                 () -> MemberBundles.check(List.of(bundle("dev.quoin." + only)), settings, warning -> {}));
         assertThat(refusal.reason()).contains(missing, remedy);
         assertThat(refusal.status()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"enable-pprof, true, profiling", "oidc-issuers, url=issuer, oidc"})
+    void warnsOfAFlagWhoseBundleIsMissing(String flag, String value, String feature) throws Exception {
+        Settings settings = new Settings(FlagTable.load());
+        settings.give(settings.table().get(flag), value);
+        List<String> warnings = new ArrayList<>();
+        Bundle engine = (Bundle) Proxy.newProxyInstance(
+                Bundle.class.getClassLoader(),
+                new Class<?>[] {Bundle.class},
+                (proxy, method, arguments) -> method.getName().equals("getHeaders")
+                        ? FrameworkUtil.asDictionary(Map.of("Import-Package", "dev.quoin.api.backend"))
+                        : "com.example.engine");
+        MemberBundles.check(List.of(bundle("dev.quoin.server"), engine), settings, warnings::add);
+        assertThat(warnings).singleElement().asString().contains("--" + flag, "add the feature " + feature);
     }
 
     /** A bundle with a name and no headers. */

@@ -84,6 +84,19 @@ public interface Member {
         return AuthRequests.STOPPED;
     }
 
+    /** The user of a caller that has just been authorised or denied; empty if there is none, or authentication is disabled. */
+    default String user(Caller caller) {
+        return "";
+    }
+
+    /**
+     * How much longer a stream may serve a caller that has just been authorised. Only a login through an {@code Authenticator} ends its
+     * streams; for any other it is {@link Long#MAX_VALUE}.
+     */
+    default long loginMillisLeft(Caller caller) {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Whether the keys under {@code RequestFilter.SETTINGS_PREFIX} are root's alone: the role {@code RequestFilter.SETTINGS_ROLE}
      * exists, as far as this member has applied the log, or the member runs without the auth bundle and so has no other users.

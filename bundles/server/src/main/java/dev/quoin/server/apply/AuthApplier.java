@@ -5,6 +5,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.login.Sessions;
 import dev.quoin.server.policy.Authorizer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +33,24 @@ public final class AuthApplier {
         if (entry.hasPut() || entry.hasTxn()) {
             return null;
         }
+        if (entry.hasAuthenticate() && authorizer.logins().applySession(entry.getAuthenticate(), index)) {
+            return withToken(Sessions.suffix(index));
+        }
         if (entry.hasAuthenticate() || (Authorizer.changesAuth(entry) && authorizer.installed())) {
             try {
-                String token = authorizer.store().apply(txn, entry, index, authorizer.rules());
-                return Outcome.of(AuthenticateResponse.newBuilder()
-                        .setHeader(header.get())
-                        .setToken(token)
-                        .build());
+                return withToken(authorizer.store().apply(txn, entry, index, authorizer.rules()));
             } catch (MemberException e) {
                 return Outcome.failed(e);
             }
         }
         return onlyReads(entry) ? Outcome.NOTHING : null;
+    }
+
+    private Outcome withToken(String token) {
+        return Outcome.of(AuthenticateResponse.newBuilder()
+                .setHeader(header.get())
+                .setToken(token)
+                .build());
     }
 
     /** The outcome for a waiting client that must not see the entry's response; otherwise null. */

@@ -59,6 +59,8 @@ public @interface MemberConfig {
 
     String auth$_$audit$_$log() default "";
 
+    boolean authenticator$_$allow$_$root() default false;
+
     String auto$_$compaction$_$mode() default "periodic";
 
     String auto$_$compaction$_$retention() default "0";

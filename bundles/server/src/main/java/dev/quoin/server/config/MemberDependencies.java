@@ -13,6 +13,7 @@ import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.filter.FilterChain;
+import dev.quoin.server.login.Authenticators;
 import dev.quoin.server.loop.MemberExecutors;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +42,10 @@ public record MemberDependencies(
         RandomGenerator random,
         @Nullable AuthStores auth,
         DiscoverySource discovery,
-        FilterChain filters) {
+        FilterChain filters,
+        Authenticators authenticators) {
 
-    /** Without discovery and request filters. */
+    /** Without discovery, request filters and authenticators. */
     public MemberDependencies(
             Rafts rafts,
             WriteAheadLogs logs,
@@ -75,13 +77,29 @@ public record MemberDependencies(
                 random,
                 auth,
                 new DiscoverySource(),
-                new FilterChain(executors));
+                new FilterChain(executors),
+                new Authenticators(executors));
     }
 
     /** A copy with another {@link MvccStores}. */
     public MemberDependencies with(MvccStores others) {
         return new MemberDependencies(
-                rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, executors,
-                random, auth, discovery, filters);
+                rafts,
+                logs,
+                snapshots,
+                images,
+                backend,
+                others,
+                v2stores,
+                disk,
+                clock,
+                meters,
+                peers,
+                executors,
+                random,
+                auth,
+                discovery,
+                filters,
+                authenticators);
     }
 }

@@ -29,6 +29,7 @@ public record MemberOptions(
         Cluster cluster,
         Integrity integrity,
         AuthOptions auth,
+        boolean authenticatorAllowRoot,
         Streams streams,
         Safeguards safeguards) {
 
@@ -123,6 +124,7 @@ public record MemberOptions(
                 cluster,
                 integrity,
                 auth,
+                authenticatorAllowRoot,
                 streams,
                 safeguards);
     }
@@ -183,6 +185,7 @@ public record MemberOptions(
                         config.bcrypt$_$cost(),
                         config.client$_$cert$_$auth(),
                         config.auth$_$audit$_$log()),
+                config.authenticator$_$allow$_$root(),
                 new Streams(
                         Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$read$_$timeout()),
                         Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$write$_$timeout())),

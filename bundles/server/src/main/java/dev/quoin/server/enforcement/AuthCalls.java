@@ -2,6 +2,7 @@ package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.quoin.api.auth.AuditLog;
 import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.auth.Login;
 import dev.quoin.api.filter.RequestFilter;
@@ -18,6 +19,9 @@ import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.login.ExternalLogins;
+import dev.quoin.server.login.Grant;
+import dev.quoin.server.login.Sessions;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.ProtocolVersions;
@@ -101,10 +105,20 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
                 call, reply, checked -> checked.done(authorizer.identity(caller).user()));
     }
 
+    /** See {@code Member.user}. */
+    public String user(Caller caller) {
+        return authorizer.identity(caller).user();
+    }
+
+    /** See {@code Member.loginMillisLeft}. */
+    public long loginMillisLeft(Caller caller) {
+        return authorizer.loginMillisLeft(caller);
+    }
+
     @Override
     public void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
         if (!guard.refused(Guard.Action.ADMINISTER, reply)) {
-            Reply<AuthenticateResponse> recorded = new RecordedLogin(request.getName(), reply);
+            RecordedLogin recorded = new RecordedLogin(request.getName(), reply);
             afterReadIndex(recorded, () -> {
                 if (!enabled()) {
                     throw new MemberException(EtcdError.AUTH_NOT_ENABLED);
@@ -114,9 +128,15 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         }
     }
 
-    private void login(AuthenticateRequest request, Reply<AuthenticateResponse> reply, int attempt) {
+    private void login(AuthenticateRequest request, RecordedLogin reply, int attempt) {
         withBcrypt(reply, () -> {
-            Login login = authorizer.store().login(request.getName(), request.getPassword());
+            Login login;
+            try {
+                login = authorizer.store().login(request.getName(), request.getPassword());
+            } catch (MemberException refusal) {
+                askAuthenticators(request, refusal, reply);
+                return;
+            }
             InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder()
                     .setAuthenticate(InternalAuthenticateRequest.newBuilder()
                             .setName(request.getName())
@@ -133,6 +153,41 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
                 }
             });
         });
+    }
+
+    /** The second chance of a login that etcd's own passwords refuse. If all decline, that refusal stands. */
+    private void askAuthenticators(AuthenticateRequest request, MemberException refusal, RecordedLogin reply) {
+        ExternalLogins logins = authorizer.logins();
+        if (!logins.hasAuthenticators() || !enabled()) {
+            reply.failed(refusal);
+            return;
+        }
+        logins.checkLogin(
+                request.getName(),
+                request.getPassword(),
+                reply,
+                answer ->
+                        answer.ifPresentOrElse(grant -> accepted(request, grant, reply), () -> reply.failed(refusal)));
+    }
+
+    private void accepted(AuthenticateRequest request, Grant grant, RecordedLogin reply) {
+        reply.acceptedAs(grant);
+        if (!authorizer.logins().admits(authorizer.store().state(), grant)) {
+            reply.failed(new MemberException(EtcdError.AUTH_FAILED));
+        } else if (grant.isSession()) {
+            String secret = Sessions.newSecret();
+            propose(
+                    Sessions.entry(secret, grant),
+                    reply,
+                    applied -> reply.done(applied.toBuilder()
+                            .setToken(secret + applied.getToken())
+                            .build()));
+        } else {
+            reply.done(AuthenticateResponse.newBuilder()
+                    .setHeader(header.get())
+                    .setToken(request.getPassword())
+                    .build());
+        }
     }
 
     /**
@@ -259,17 +314,31 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
 
     /** Writes a login's outcome to the audit log, and a wrong password to the member's log too. */
     private final class RecordedLogin extends FilteredReply<AuthenticateResponse> {
-        private final String user;
+        private volatile String user;
+        private volatile String target = "";
 
         RecordedLogin(String user, Reply<AuthenticateResponse> reply) {
             super(reply);
             this.user = user.substring(0, Math.min(user.length(), AuthEntries.NAME_BYTES_MAX));
         }
 
+        /** Records the authenticator, and the user that it gave instead of the name that the client sent. */
+        void acceptedAs(Grant grant) {
+            user = grant.user();
+            target = "authenticator:" + grant.authenticator();
+        }
+
+        private void audit(String error) {
+            AuditLog log = authorizer.store().auditLog();
+            if (log != null) {
+                log.add(user, "Authenticate", target, error);
+            }
+        }
+
         @Override
         @Nullable
         MemberException succeeded(@Nullable AuthenticateResponse response) {
-            filter.audit(user, "Authenticate", null, "");
+            audit("");
             return null;
         }
 
@@ -279,7 +348,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
                 filter.countRefusal();
                 LOG.atWarn().addKeyValue("user", user).log("invalid authentication was requested");
             }
-            filter.audit(user, "Authenticate", null, failure.text());
+            audit(failure.text());
             return failure;
         }
     }

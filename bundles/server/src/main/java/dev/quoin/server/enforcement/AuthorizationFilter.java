@@ -14,6 +14,7 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.filter.ClientRequest;
 import dev.quoin.server.filter.FilterChain;
+import dev.quoin.server.login.ExternalLogins;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * the token yet, so the filter first verifies a signed token, catches up with the leader, and asks again. A read is checked once
  * more before its response leaves if permissions have changed meanwhile; a write is checked again when it is applied.
  *
+ * <p>A token that is none of etcd's waits for the authenticators, unless they have accepted it recently.
+ *
  * <p>While request filters are registered, a permitted request passes them first, and goes on from their threads.
  */
 public final class AuthorizationFilter implements AutoCloseable {
@@ -39,6 +42,7 @@ public final class AuthorizationFilter implements AutoCloseable {
 
     private final Authorizer authorizer;
     private final AuthStore store;
+    private final ExternalLogins logins;
     private final ReadIndexes reads;
     private final LongSupplier appliedIndex;
     private final FilterChain filters;
@@ -58,6 +62,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             Meters meters) {
         this.authorizer = authorizer;
         this.store = authorizer.store();
+        this.logins = authorizer.logins();
         this.reads = reads;
         this.appliedIndex = appliedIndex;
         this.filters = filters;
@@ -74,6 +79,25 @@ public final class AuthorizationFilter implements AutoCloseable {
 
     /** Passes a reply to {@code serve} if the call is permitted, and fails the reply otherwise. */
     public <T> void admit(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
+        if (needsAuthenticator(call.caller())) {
+            logins.checkToken(
+                    store.state(), Authorizer.token(call.caller()), reply, () -> authorize(call, reply, serve));
+        } else {
+            authorize(call, reply, serve);
+        }
+    }
+
+    private boolean needsAuthenticator(Caller caller) {
+        if (!logins.hasAuthenticators()
+                || caller.token().isEmpty()
+                || !store.state().enabled()) {
+            return false;
+        }
+        String token = Authorizer.token(caller);
+        return store.identify(token) == null && logins.needsCheck(token);
+    }
+
+    private <T> void authorize(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
         AuthState state = store.state();
         Caller caller = call.caller();
         if (!state.enabled() && tokenIsAhead(caller)) {
@@ -125,7 +149,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         refusals.increment();
     }
 
-    void audit(String user, String method, @Nullable Message request, String error) {
+    private void audit(String user, String method, @Nullable Message request, String error) {
         AuditLog log = store.auditLog();
         if (log != null) {
             log.add(user, method, request == null ? "" : AuditTargets.of(request), error);
@@ -157,7 +181,8 @@ public final class AuthorizationFilter implements AutoCloseable {
     }
 
     private boolean unverified(Caller caller) {
-        return store.signsTokens() && !caller.token().isEmpty() && store.identify(Authorizer.token(caller)) == null;
+        String token = Authorizer.token(caller);
+        return store.signsTokens() && !token.isEmpty() && store.identify(token) == null && !logins.isExternal(token);
     }
 
     private <T> void verify(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {

@@ -9,6 +9,7 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.login.ExternalLogins;
 import dev.quoin.server.policy.Access.Scope;
 import java.util.List;
 import java.util.Objects;
@@ -27,9 +28,19 @@ public final class Authorizer {
     private static final String BEARER = "Bearer ";
 
     private final AuthStore store;
+    private final ExternalLogins logins;
     private final Supplier<Lessor> lessor;
     private final boolean clientCertAuth;
     private final Predicate<CompatibilityLevel> appliesFrom;
+
+    /** Without authenticators. */
+    public Authorizer(
+            AuthStore store,
+            Supplier<Lessor> lessor,
+            boolean clientCertAuth,
+            Predicate<CompatibilityLevel> appliesFrom) {
+        this(store, ExternalLogins.none(), lessor, clientCertAuth, appliesFrom);
+    }
 
     /**
      * @param clientCertAuth whether a client certificate's common name is used as the user name
@@ -37,10 +48,12 @@ public final class Authorizer {
      */
     public Authorizer(
             AuthStore store,
+            ExternalLogins logins,
             Supplier<Lessor> lessor,
             boolean clientCertAuth,
             Predicate<CompatibilityLevel> appliesFrom) {
         this.store = store;
+        this.logins = logins;
         this.lessor = lessor;
         this.clientCertAuth = clientCertAuth;
         this.appliesFrom = appliesFrom;
@@ -48,6 +61,10 @@ public final class Authorizer {
 
     public AuthStore store() {
         return store;
+    }
+
+    public ExternalLogins logins() {
+        return logins;
     }
 
     /** Whether the auth bundle is installed. */
@@ -72,6 +89,13 @@ public final class Authorizer {
     public Identity identity(Caller caller) {
         AuthState state = store.state();
         return state.enabled() ? Objects.requireNonNullElse(identify(state, caller), Identity.NONE) : Identity.NONE;
+    }
+
+    /** See {@code Member.loginMillisLeft}. */
+    public long loginMillisLeft(Caller caller) {
+        boolean unlimited =
+                caller.token().isEmpty() || !store.state().enabled() || store.identify(token(caller)) != null;
+        return unlimited ? Long.MAX_VALUE : logins.millisLeft(token(caller));
     }
 
     /**
@@ -165,7 +189,9 @@ public final class Authorizer {
     /** Null for an invalid token. A token takes precedence over a certificate. */
     private @Nullable Identity identify(AuthState state, Caller caller) {
         if (!caller.token().isEmpty()) {
-            return store.identify(token(caller));
+            String token = token(caller);
+            Identity own = store.identify(token);
+            return own != null ? own : logins.identify(state, token);
         }
         if (caller.isLocal()) {
             return new Identity(AuthState.ROOT, state.revision());

@@ -26,6 +26,7 @@ import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.v3.call.EventLoop;
+import dev.quoin.v3.call.LoginTimer;
 import dev.quoin.v3.kv.KeyValueChecks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,7 @@ final class Session {
     private final Caller caller;
     private final EventLoop loop;
     private final Charge memory;
+    private final LoginTimer login;
 
     /** For the largest key-value that the call has read: it keeps the leader's. */
     private final Charge read;
@@ -60,13 +62,19 @@ final class Session {
         this.member = member;
         this.caller = caller;
         this.loop = loop;
+        this.login = new LoginTimer(loop, caller, this::failWait);
     }
 
     /** The client is gone: fails the current wait and all later ones. Other requests still work, for cleaning up. */
     void cancel() {
         cancelled = true;
+        login.stop();
+        failWait(new MemberException("context canceled"));
+    }
+
+    private void failWait(MemberException failure) {
         if (waiting != null) {
-            waiting.completeExceptionally(new MemberException("context canceled"));
+            waiting.completeExceptionally(failure);
         }
     }
 
@@ -125,6 +133,7 @@ final class Session {
     }
 
     private CompletableFuture<List<Event>> watch(WatchSpec spec, CompletableFuture<List<Event>> events) {
+        login.start(member);
         try {
             Runnable stopped = () -> events.completeExceptionally(new MemberException(EtcdError.STOPPED));
             WatchStream stream = member.watches().open(new FirstBatch(events), () -> loop.later(stopped));

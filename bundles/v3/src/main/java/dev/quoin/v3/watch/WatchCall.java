@@ -20,6 +20,7 @@ import dev.quoin.rpc.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.v3.call.LeaderMonitor;
+import dev.quoin.v3.call.LoginTimer;
 import dev.quoin.v3.call.MemberSlot;
 import dev.quoin.v3.call.MessageWriter;
 import io.grpc.Metadata;
@@ -55,6 +56,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final Outbox outbox;
     private final StreamMemory memory;
     private final ProgressTimer progress;
+    private final LoginTimer login;
     private final Map<Long, Watching> watchers = new HashMap<>();
 
     private @Nullable Member member;
@@ -70,6 +72,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.outbox = new Outbox(call);
         this.memory = new StreamMemory(CallContext.memory(), shared.loop, pending, !MessageWriter.supported(call));
         this.progress = new ProgressTimer(shared.loop, settings.progressMillis(), this::requestProgress);
+        this.login = new LoginTimer(shared.loop, caller, expired -> end(Statuses.of(expired)));
     }
 
     void start(MemberSlot slot, boolean requiresLeader) {
@@ -147,7 +150,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public void onReady() {
-
         flush();
     }
 
@@ -183,7 +185,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         WatchPermit permit = new WatchPermit(shared.loop, () -> ended, refusal -> {
             asked = false;
             if (!ended) {
-                if (!authorized(open, present.header(), request, refusal)) {
+                if (authorized(open, present.header(), request, refusal)) {
+                    login.start(present);
+                } else {
                     memory.removeWatcher(bytes);
                 }
                 flush();
@@ -382,6 +386,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         outbox.clear();
         memory.close();
         progress.stop();
+        login.stop();
         shared.leader.remove(this);
         watchers.clear();
         WatchStream open = stream;

@@ -170,7 +170,7 @@ class MixedClusterTest {
         });
     }
 
-    private static String hash(Rpcs member, String root) {
+    static String hash(Rpcs member, String root) {
         member.call(root, "KV/Range", "key: 'k'");
         HashKVResponse response = (HashKVResponse) member.call(root, "Maintenance/HashKV", "");
         return response.getHash() + " at " + response.getHeader().getRevision();

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real kube-apiserver stores in Quoin, and {@code etcdhelper dump} is compared with {@code kubectl get}. The environment
- * variables {@code KUBE_APISERVER} and {@code KUBECTL} name the programs if they are not on the path.
+ * A real kube-apiserver stores in Quoin, and {@code etcdhelper dump} is compared with {@code kubectl get}. It is also an
+ * issuer for the bundle {@code oidc}. The environment variables {@code KUBE_APISERVER} and {@code KUBECTL} name the programs if they are not on the path.
  */
 @Tag("long")
 class KubernetesTest {
@@ -79,14 +79,7 @@ class KubernetesTest {
         try (Server quoin = Server.start(Server.Kind.QUOIN, directory.resolve("data"))) {
             Process apiServer = startApiServer(quoin.endpoint());
             try {
-                await().atMost(Duration.ofMinutes(4))
-                        .pollInterval(Duration.ofSeconds(1))
-                        .ignoreException(IOException.class)
-                        .until(() -> !apiServer.isAlive()
-                                || kubectl("get", "--raw=/readyz").equals("ok"));
-                assertThat(apiServer.isAlive())
-                        .as(Files.readString(directory.resolve("api.log")))
-                        .isTrue();
+                awaitReady(apiServer);
                 kubectl(
                         "create",
                         "-f",
@@ -99,6 +92,67 @@ class KubernetesTest {
                 apiServer.destroyForcibly().waitFor();
             }
         }
+    }
+
+    @Test
+    void serviceAccountsLogInWithTheirTokens() throws Exception {
+        try (Server store = Server.start(Server.Kind.QUOIN, directory.resolve("data"))) {
+            Process apiServer = startApiServer(store.endpoint());
+            try {
+                awaitReady(apiServer);
+                kubectl("create", "serviceaccount", "member");
+                kubectl("create", "serviceaccount", "web");
+                String own = kubectl("create", "token", "member");
+                String web =
+                        kubectl("create", "token", "web", "--audience=etcd").strip();
+                String forKubernetes = kubectl("create", "token", "web").strip();
+                try (Server member = trustingApiServer(Files.writeString(directory.resolve("member.token"), own))) {
+                    member.awaitLine("fetched the keys of an OIDC issuer");
+                    // Tokens are verified without the issuer.
+                    apiServer.destroyForcibly().waitFor();
+                    assertThat(member.print("--user=web:" + web, "put", "/web/k", "v"))
+                            .isEqualTo("OK\n");
+                    assertThat(member.tryPrint("--user=web:" + web, "get", "/other"))
+                            .contains("permission denied");
+                    assertThat(member.tryPrint("--user=web:" + forKubernetes, "get", "/web/k"))
+                            .contains("authentication failed");
+                }
+            } finally {
+                apiServer.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    /** A member with the users and the flag of {@code oidc.md}. */
+    private Server trustingApiServer(Path tokenFile) throws IOException {
+        Server member = Server.of(Server.Kind.QUOIN, directory.resolve("member"))
+                .variable("QUOIN_FEATURES", "quoin,oidc")
+                .flags("--oidc-issuers=url=https://127.0.0.1:%d,audience=etcd,ca-file=%s,token-file=%s"
+                        .formatted(port, directory.resolve("apiserver.crt"), tokenFile))
+                .start();
+        try {
+            member.print("user", "add", "root:r");
+            member.print("user", "add", "system:serviceaccount:default:web", "--no-password");
+            member.print("role", "add", "web");
+            member.print("role", "grant-permission", "web", "readwrite", "/web/", "--prefix");
+            member.print("user", "grant-role", "system:serviceaccount:default:web", "web");
+            member.print("auth", "enable");
+            return member;
+        } catch (IOException | RuntimeException | AssertionError e) {
+            member.close();
+            throw e;
+        }
+    }
+
+    private void awaitReady(Process apiServer) throws IOException {
+        await().atMost(Duration.ofMinutes(4))
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreException(IOException.class)
+                .until(() ->
+                        !apiServer.isAlive() || kubectl("get", "--raw=/readyz").equals("ok"));
+        assertThat(apiServer.isAlive())
+                .as(Files.readString(directory.resolve("api.log")))
+                .isTrue();
     }
 
     private static void compare(JsonArray dump, Map<String, JsonObject> served) {
@@ -163,7 +217,7 @@ class KubernetesTest {
                         "--authorization-mode=RBAC",
                         "--token-auth-file="
                                 + Files.writeString(directory.resolve("tokens"), "test,test,1,system:masters\n"),
-                        "--service-account-issuer=https://localhost",
+                        "--service-account-issuer=https://127.0.0.1:" + port,
                         "--service-account-key-file=" + keyFile,
                         "--service-account-signing-key-file=" + keyFile)
                 .redirectErrorStream(true)

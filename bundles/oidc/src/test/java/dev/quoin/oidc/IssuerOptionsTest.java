@@ -1,0 +1,57 @@
+package dev.quoin.oidc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IssuerOptionsTest {
+    private static final String TWO = """
+            url=https://a.example/?x=1,audience=etcd;
+            url=cluster, audience=b, claim=email, prefix=b:, jwks-url=https://b.example/k, ca-file=ca, token-file=t;
+            """;
+
+    @Test
+    void readsSeveralIssuers() {
+        assertThat(IssuerOptions.parse(TWO))
+                .containsExactly(
+                        new IssuerOptions("https://a.example/?x=1", "etcd", "sub", "", "", "", ""),
+                        new IssuerOptions("cluster", "b", "email", "b:", "https://b.example/k", "ca", "t"));
+        assertThat(IssuerOptions.parse("")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            url=https://a.example                                                 | needs url and audience
+            audience=etcd                                                         | needs url and audience
+            url=https://a.example,audience=etcd,claims=email                      | sets none of
+            url=https://a.example,audience=etcd,url=https://b.example             | separate issuers with ;
+            url=https://a.example,audience=a;url=https://a.example,audience=b     | given twice
+            url=http://a.example,audience=etcd                                    | neither an https URL
+            url=http://127.0.0.1.example,audience=etcd                            | neither an https URL
+            url=https://a.example,audience=etcd,jwks-url=file:///keys             | neither an https URL
+            """)
+    void refusesWhatIsIncompleteOrUnsafe(String text, String problem) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> IssuerOptions.parse(text))
+                .withMessageContaining(problem);
+    }
+
+    @Seeded
+    void damagedTextIsReadOrRefused(long seed) {
+        Random random = new Random(seed);
+        for (int round = 0; round < 200; round++) {
+            Fuzz.accepts(
+                    Fuzz.mutate(random, TWO.getBytes(UTF_8)),
+                    IllegalArgumentException.class,
+                    input -> assertThat(IssuerOptions.parse(new String(input, UTF_8)))
+                            .noneMatch(issuer -> issuer.audience().isEmpty()));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quoin.oidc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KeyFetcherTest {
+    private MockIssuer issuer;
+
+    @BeforeEach
+    void start() throws IOException {
+        issuer = new MockIssuer();
+    }
+
+    @AfterEach
+    void stop() {
+        issuer.close();
+    }
+
+    @Test
+    void sendsWhatTheTokenFileHoldsAtTheTime(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), "one\n");
+        KeyFetcher fetcher = fetcher(",token-file=" + file);
+        fetcher.call();
+        Files.writeString(file, "two");
+        fetcher.call();
+        assertThat(issuer.requests)
+                .startsWith(MockIssuer.DISCOVERY + " Bearer one", "/keys Bearer one")
+                .endsWith("/keys Bearer two");
+
+        Files.writeString(file, "secret\nand more");
+        assertThatThrownBy(fetcher::call).isInstanceOf(IOException.class).hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void aJwksUrlReplacesDiscovery() throws Exception {
+        fetcher(",jwks-url=" + issuer.url + "/keys").call();
+        assertThat(issuer.requests).containsExactly("/keys null");
+    }
+
+    @Test
+    void refusesAnotherIssuersDocumentARedirectAndAnOversizedPage() {
+        KeyFetcher fetcher = fetcher("");
+        issuer.pages.put("/keys", " ".repeat((1 << 20) + 1));
+        assertThatThrownBy(fetcher::call).hasMessageContaining("larger than");
+        issuer.pages.put("/keys", "/elsewhere");
+        assertThatThrownBy(fetcher::call).hasMessageContaining("status 302");
+        issuer.pages.computeIfPresent(MockIssuer.DISCOVERY, (path, page) -> page.replaceFirst("http", "other"));
+        assertThatThrownBy(fetcher::call).hasMessageContaining("another issuer");
+    }
+
+    private KeyFetcher fetcher(String more) {
+        return new KeyFetcher(IssuerOptions.parse("url=" + issuer.url + ",audience=etcd" + more)
+                .get(0));
+    }
+}
