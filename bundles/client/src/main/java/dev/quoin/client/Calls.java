@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class Calls {
     static final Metadata.Key<String> REQUIRE_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** The call may be sent again. A bidirectional stream ends with {@code UNAVAILABLE} instead, and its owner opens another. */
+    static final CallOptions.Key<Boolean> IDEMPOTENT = CallOptions.Key.createWithDefault("idempotent", false);
+
+    /** How many copies of the request were sent before this one. Each goes to the next endpoint. */
+    static final CallOptions.Key<Integer> EARLIER_COPIES = CallOptions.Key.createWithDefault("earlier-copies", 0);
+
     private Calls() {}
 
     static CallOptions withTimeout(Duration timeout) {

@@ -55,7 +55,7 @@ public final class Client implements AutoCloseable {
         this.settings = settings;
         this.transport = transport;
         this.ownsTransport = ownsTransport;
-        endpoints = new Endpoints(channels, transport);
+        endpoints = new Endpoints(channels, transport, settings);
         failover = new FailoverChannel(endpoints, transport, settings);
         channel = failover;
         closeActions = ConcurrentHashMap.newKeySet();
@@ -155,6 +155,11 @@ public final class Client implements AutoCloseable {
         return Calls.unary(channel, method, request, options);
     }
 
+    /** Calls a method that writes, with a request that does no harm when it is applied twice, or late. */
+    <Q, R> CompletableFuture<R> callIdempotent(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, Calls.withTimeout(settings.requestTimeout).withOption(Calls.IDEMPOTENT, true));
+    }
+
     /** Reads one key. */
     public CompletableFuture<Optional<KeyValue>> get(String key) {
         return Calls.map(
@@ -231,7 +236,8 @@ public final class Client implements AutoCloseable {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setTTL(ttl.plusMillis(999).toSeconds())
                 .build();
-        return Calls.map(call(LeaseGrpc.getLeaseGrantMethod(), request), granted -> {
+        // A lease that is granted twice has no keys, and expires.
+        return Calls.map(callIdempotent(LeaseGrpc.getLeaseGrantMethod(), request), granted -> {
             Lease lease = track(new Lease(this, transport, granted.getID(), response -> {}));
             lease.start(sent, Duration.ofSeconds(granted.getTTL()));
             return lease;

@@ -37,6 +37,7 @@ public final class ClientBuilder {
     Duration keepAliveTime = Duration.ofSeconds(10);
     Duration keepAliveTimeout = Duration.ofSeconds(10);
     boolean keepAliveWithoutCalls;
+    Duration monitorTick = Duration.ofMillis(250);
     int maxSendBytes = Integer.MAX_VALUE;
     int maxReceiveBytes = Integer.MAX_VALUE;
 
@@ -126,7 +127,8 @@ public final class ClientBuilder {
 
     /**
      * HTTP/2 pings that detect a hung endpoint. Default: after 10 s of silence, with 10 s to answer, during calls only. A
-     * time of zero turns them off; gRPC raises any other time to at least 10 s.
+     * time of zero turns them off, and with them the probes of a client that has several endpoints. gRPC raises
+     * any other time to at least 10 s.
      */
     @CanIgnoreReturnValue
     public ClientBuilder keepAlive(Duration time, Duration timeout, boolean withoutCalls) {
@@ -194,6 +196,7 @@ public final class ClientBuilder {
                 .keepAlive(keepAliveTime, keepAliveTimeout, keepAliveWithoutCalls)
                 .maxMessageBytes(maxSendBytes, maxReceiveBytes);
         copy.proxyVariables = proxyVariables;
+        copy.monitorTick = monitorTick;
         copy.tls = tls;
         copy.user = user;
         copy.password = password;

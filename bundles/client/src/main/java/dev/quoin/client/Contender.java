@@ -7,6 +7,7 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +90,7 @@ final class Contender {
                 .addCompare(createdAt(key, entry.getCreateRevision()))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(predecessor))
                 .build();
-        Calls.onDone(client.txn(txn), (response, failure) -> {
+        Calls.onDone(client.callIdempotent(KVGrpc.getTxnMethod(), txn), (response, failure) -> {
             if (failure != null) {
                 retry(failure, () -> checkTurn(entry));
             } else if (!response.getSucceeded()) {

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,19 +19,23 @@ import org.jspecify.annotations.Nullable;
 final class Endpoints {
     private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private record Table(List<String> names, List<Channel> channels) {}
+    private record Table(List<String> names, List<Endpoint> endpoints) {}
 
+    final Monitor monitor;
     private volatile Table table;
     private final Transport transport;
     private final AtomicInteger current = new AtomicInteger();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
-    private final Set<ManagedChannel> observed = ConcurrentHashMap.newKeySet();
+    private final Set<Endpoint> observed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean reconnecting = new AtomicBoolean();
     private volatile boolean closed;
 
-    Endpoints(Map<String, Channel> named, Transport transport) {
-        table = new Table(List.copyOf(named.keySet()), List.copyOf(named.values()));
+    Endpoints(Map<String, Channel> named, Transport transport, ClientBuilder settings) {
+        table = new Table(
+                List.copyOf(named.keySet()),
+                named.values().stream().map(Endpoint::new).toList());
         this.transport = transport;
+        monitor = new Monitor(() -> table.endpoints(), transport, settings);
     }
 
     List<String> names() {
@@ -39,66 +44,96 @@ final class Endpoints {
 
     /** Returns the channels that are no longer used. */
     List<Channel> replace(Map<String, Channel> named) {
-        Channel preferred = current();
-        List<Channel> dropped = new ArrayList<>(table.channels());
-        dropped.removeAll(named.values());
-        table = new Table(List.copyOf(named.keySet()), List.copyOf(named.values()));
-        current.set(Math.max(0, table.channels().indexOf(preferred)));
-        observed.removeIf(dropped::contains);
+        Endpoint preferred = current();
+        Map<Channel, Endpoint> dropped = new HashMap<>();
+        table.endpoints().forEach(endpoint -> dropped.put(endpoint.channel, endpoint));
+        List<Endpoint> next = new ArrayList<>();
+        for (Channel channel : named.values()) {
+            Endpoint known = dropped.remove(channel);
+            next.add(known == null ? new Endpoint(channel) : known);
+        }
+        table = new Table(List.copyOf(named.keySet()), List.copyOf(next));
+        current.set(Math.max(0, next.indexOf(preferred)));
+        observed.retainAll(next);
+        dropped.values().forEach(Endpoint::cancelProbe);
         waiters.forEach(Waiter::wake);
-        return dropped;
+        monitor.start();
+        return List.copyOf(dropped.keySet());
     }
 
     @Nullable
     Channel channel(String name) {
         Table known = table;
         int index = known.names().indexOf(name);
-        return index < 0 ? null : known.channels().get(index);
+        return index < 0 ? null : known.endpoints().get(index).channel;
     }
 
-    Channel current() {
-        List<Channel> channels = table.channels();
-        return channels.get(current.get() % channels.size());
+    Endpoint current() {
+        List<Endpoint> endpoints = table.endpoints();
+        return endpoints.get(current.get() % endpoints.size());
     }
 
-    /** A connected endpoint, or null. Those that it passes over start to connect. */
+    /** A connected endpoint, or null; a suspect one only if there is no other. Those that it passes over start to connect. */
     @Nullable
-    Channel connected() {
-        List<Channel> channels = table.channels();
+    Endpoint connected() {
+        List<Endpoint> endpoints = table.endpoints();
         int first = current.get();
-        for (int i = 0; i < channels.size(); i++) {
-            int index = (first + i) % channels.size();
-            Channel channel = channels.get(index);
-            if (!(channel instanceof ManagedChannel managed) || isUsable(managed.getState(true))) {
-                current.compareAndSet(first, index);
-                return channel;
+        Endpoint suspect = null;
+        for (int i = 0; i < endpoints.size(); i++) {
+            int index = (first + i) % endpoints.size();
+            Endpoint endpoint = endpoints.get(index);
+            if (!endpoint.isConnected()) {
+                continue;
             }
+            if (!monitor.isSuspect(endpoint)) {
+                current.compareAndSet(first, index);
+                return endpoint;
+            }
+            suspect = suspect == null ? endpoint : suspect;
         }
-        return null;
+        return suspect;
     }
 
-    /** A call on a channel that was shut down fails at once, so there is nothing to wait for. */
-    private static boolean isUsable(ConnectivityState state) {
-        return state == ConnectivityState.READY || state == ConnectivityState.SHUTDOWN;
+    /** The endpoint for a further copy of a request: so many places after the current one, among those that are connected. */
+    @Nullable
+    Endpoint connectedAfter(int places) {
+        monitor.reconnect();
+        List<Endpoint> usable = table.endpoints().stream()
+                .filter(endpoint -> endpoint.isConnected() && !monitor.isSuspect(endpoint))
+                .toList();
+        return usable.isEmpty()
+                ? connected()
+                : usable.get(Math.floorMod(usable.indexOf(current()) + places, usable.size()));
     }
 
     /** Moves on from an endpoint that failed a call, unless another call has done so. */
-    void failed(Channel channel) {
-        List<Channel> channels = table.channels();
-        int index = channels.indexOf(channel);
-        current.compareAndSet(index, (index + 1) % channels.size());
+    void failed(Endpoint endpoint) {
+        List<Endpoint> endpoints = table.endpoints();
+        int index = endpoints.indexOf(endpoint);
+        current.compareAndSet(index, (index + 1) % endpoints.size());
+        monitor.reconnect();
     }
 
     void switchEndpoint() {
         failed(current());
     }
 
+    /** Probes an endpoint, and runs the action once: when the probe ends, after a tick or the given time, or when closed. */
+    Waiter awaitProbe(Endpoint endpoint, long nanos, Runnable action) {
+        if (endpoint.unconfirmed) {
+            monitor.reconnect();
+        }
+        Waiter waiter = pause(Math.min(nanos, monitor.tickNanos), action);
+        Calls.onDone(endpoint.probe(Endpoint.Probe.HEALTH), (passed, failure) -> waiter.wake());
+        return waiter;
+    }
+
     /** Runs the action once: when an endpoint is connected, when the time is over, or when the client is closed. */
     Waiter awaitConnection(long nanos, Runnable action) {
         Waiter waiter = add(new Waiter(action, true), nanos);
-        for (Channel channel : table.channels()) {
-            if (channel instanceof ManagedChannel managed && observed.add(managed)) {
-                observe(managed);
+        for (Endpoint endpoint : table.endpoints()) {
+            if (endpoint.channel instanceof ManagedChannel managed && observed.add(endpoint)) {
+                observe(endpoint, managed);
             }
         }
         scheduleReconnect();
@@ -122,9 +157,10 @@ final class Endpoints {
         return waiter;
     }
 
-    private void observe(ManagedChannel channel) {
+    private void observe(Endpoint endpoint, ManagedChannel channel) {
         ConnectivityState state = channel.getState(!waiters.isEmpty());
-        if (isUsable(state)) {
+        if (state == ConnectivityState.READY || state == ConnectivityState.SHUTDOWN) {
+            endpoint.lastResponse = System.nanoTime();
             for (Waiter waiter : waiters) {
                 if (waiter.forConnection) {
                     waiter.wake();
@@ -132,7 +168,7 @@ final class Endpoints {
             }
         }
         if (!closed && state != ConnectivityState.SHUTDOWN) {
-            channel.notifyWhenStateChanged(state, () -> observe(channel));
+            channel.notifyWhenStateChanged(state, () -> observe(endpoint, channel));
         }
     }
 
@@ -141,7 +177,8 @@ final class Endpoints {
         if (!waiters.isEmpty() && reconnecting.compareAndSet(false, true)) {
             var unused = transport.schedule(
                     () -> {
-                        observed.forEach(ManagedChannel::resetConnectBackoff);
+                        observed.forEach(Endpoint::resetBackoff);
+                        monitor.start();
                         reconnecting.set(false);
                         scheduleReconnect();
                     },
@@ -155,6 +192,7 @@ final class Endpoints {
 
     void close() {
         closed = true;
+        monitor.close();
         waiters.forEach(Waiter::wake);
     }
 

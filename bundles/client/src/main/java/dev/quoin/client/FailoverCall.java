@@ -3,11 +3,8 @@ package dev.quoin.client;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Attributes;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -21,6 +18,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +32,19 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int TOKEN_RENEWALS_MAX = 3;
     private static final int AUTH_RACES_MAX = 100;
+    private static final Status ABANDONED = Status.UNAVAILABLE.withDescription("the member does not answer");
+
+    private enum Phase {
+        WAITING,
+        ANSWERED,
+        ABANDONED,
+        CLOSED
+    }
 
     private final FailoverChannel channel;
     private final MethodDescriptor<Q, R> method;
     private final CallOptions options;
+    private final boolean repeatable;
     private final Context context = Context.current();
     private final SynchronizationContext serial = new SynchronizationContext((thread, failure) -> abort(failure));
     private final List<Q> messages = new ArrayList<>(1);
@@ -51,11 +59,13 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private boolean ended;
     private int attempts;
     private int renewals;
+    private final AtomicInteger abandoned = new AtomicInteger();
 
     FailoverCall(FailoverChannel channel, MethodDescriptor<Q, R> method, CallOptions options) {
         this.channel = channel;
         this.method = method;
         this.options = options;
+        repeatable = RetryPolicy.isRepeatable(method, options);
     }
 
     @Override
@@ -97,9 +107,12 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             fail(Status.CANCELLED.withDescription("the client is closed"));
             return;
         }
-        Channel endpoint = channel.endpoints.connected();
+        int copies = options.getOption(Calls.EARLIER_COPIES);
+        Endpoint endpoint = copies == 0 ? channel.endpoints.connected() : channel.endpoints.connectedAfter(copies);
         long remaining = remainingNanos();
-        if (endpoint != null || remaining <= 0 || token.isCompletedExceptionally()) {
+        if (endpoint != null && !repeatable && remaining > 0 && channel.endpoints.monitor.needsProbe(endpoint)) {
+            waiter = channel.endpoints.awaitProbe(endpoint, remaining, () -> serial.execute(() -> connect(token)));
+        } else if (endpoint != null || remaining <= 0 || token.isCompletedExceptionally()) {
             // Without a connection the attempt fails, and its status says why.
             attempt(endpoint == null ? channel.endpoints.current() : endpoint, token);
         } else {
@@ -113,7 +126,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         return deadline == null ? remaining : Math.min(remaining, deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }
 
-    private void attempt(Channel endpoint, CompletableFuture<String> token) {
+    private void attempt(Endpoint endpoint, CompletableFuture<String> token) {
         Metadata sent = new Metadata();
         sent.merge(headers);
         try {
@@ -129,11 +142,17 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         Context previous = context.attach();
         ClientCall<Q, R> call;
         try {
-            call = endpoint.newCall(method, options.withStreamTracerFactory(tracer));
+            call = endpoint.channel.newCall(method, options.withStreamTracerFactory(tracer));
         } finally {
             context.detach(previous);
         }
-        call.start(new Attempt(endpoint, token, call, tracer), sent);
+        Attempt attempt = new Attempt(endpoint, token, call, tracer);
+        if (channel.endpoints.monitor.isProbing()
+                && (repeatable || method.getType().clientSendsOneMessage())) {
+            endpoint.attempts.add(attempt);
+        }
+        channel.endpoints.monitor.start();
+        call.start(attempt, sent);
         delegate = call;
         if (requested > 0) {
             call.request((int) Math.min(requested, Integer.MAX_VALUE));
@@ -229,20 +248,46 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    private final class Attempt extends Listener<R> {
-        private final Channel endpoint;
+    private final class Attempt extends Listener<R> implements Endpoint.OpenAttempt {
+        private final long begun = System.nanoTime();
+        private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+        private final Endpoint endpoint;
         private final CompletableFuture<String> token;
         private final Listener<R> responses = requireNonNull(listener);
         private final ClientCall<Q, R> call;
         private final SendTracer tracer;
-        private @Nullable Metadata responseHeaders;
+        private volatile @Nullable Metadata responseHeaders;
         private boolean answered;
 
-        Attempt(Channel endpoint, CompletableFuture<String> token, ClientCall<Q, R> call, SendTracer tracer) {
+        Attempt(Endpoint endpoint, CompletableFuture<String> token, ClientCall<Q, R> call, SendTracer tracer) {
             this.endpoint = endpoint;
             this.token = token;
             this.call = call;
             this.tracer = tracer;
+        }
+
+        @Override
+        public long started() {
+            return begun;
+        }
+
+        @Override
+        public boolean isAnswered() {
+            return phase.get() != Phase.WAITING;
+        }
+
+        @Override
+        public void abandon() {
+            boolean reopened = !method.getType().clientSendsOneMessage();
+            // After the headers a large response may be on its way, with the probe's behind it.
+            boolean resent = responseHeaders == null
+                    && abandoned.get() < channel.endpoints.names().size();
+            if (repeatable
+                    && (reopened || resent)
+                    && (phase.compareAndSet(Phase.WAITING, Phase.ABANDONED)
+                            || (reopened && phase.compareAndSet(Phase.ANSWERED, Phase.ABANDONED)))) {
+                serial.execute(() -> call.cancel(ABANDONED.getDescription(), null));
+            }
         }
 
         @Override
@@ -252,6 +297,10 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onMessage(R message) {
+            if (phase.compareAndExchange(Phase.WAITING, Phase.ANSWERED) == Phase.ABANDONED) {
+                return;
+            }
+            endpoint.lastResponse = System.nanoTime();
             if (!answered) {
                 answered = true;
                 responses.onHeaders(responseHeaders == null ? new Metadata() : responseHeaders);
@@ -268,7 +317,10 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onClose(Status received, Metadata trailers) {
-            Status status = localStatus == null ? RetryPolicy.normalize(received) : localStatus;
+            endpoint.attempts.remove(this);
+            boolean moved = phase.getAndSet(Phase.CLOSED) == Phase.ABANDONED;
+            Status remote = moved ? ABANDONED : RetryPolicy.normalize(received);
+            Status status = localStatus == null ? remote : localStatus;
             if (RetryPolicy.blamesEndpoint(status)) {
                 channel.endpoints.failed(endpoint);
             }
@@ -276,7 +328,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             if (status.isOk() || answered || !method.getType().clientSendsOneMessage()) {
                 responses.onClose(status, trailers);
             } else {
-                serial.execute(() -> retryOrClose(status, trailers, renewed));
+                serial.execute(() -> retryOrClose(status, trailers, renewed, moved));
             }
         }
 
@@ -287,15 +339,18 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                     && String.valueOf(status.getDescription()).contains("revision of auth store is old");
         }
 
-        private void retryOrClose(Status status, Metadata trailers, boolean renewed) {
+        private void retryOrClose(Status status, Metadata trailers, boolean renewed, boolean moved) {
             delegate = null;
             int endpoints = channel.endpoints.names().size();
-            if (!ended && renewed && renewals++ < TOKEN_RENEWALS_MAX) {
+            if (!ended && moved) {
+                abandoned.incrementAndGet();
+                authenticate();
+            } else if (!ended && renewed && renewals++ < TOKEN_RENEWALS_MAX) {
                 authenticate();
             } else if (!ended && lostRaceWithAuthChange(status) && attempts < AUTH_RACES_MAX) {
                 authenticate();
             } else if (!ended
-                    && RetryPolicy.mayRetry(method, status, tracer.sent || !tracer.attached, endpoints)
+                    && RetryPolicy.mayRetry(repeatable, status, tracer.sent || !tracer.attached, endpoints)
                     && (remainingNanos() > BACKOFF_NANOS || (attempts < endpoints && tracer.sent))) {
                 waiter = channel.endpoints.pause(
                         attempts % endpoints == 0 ? BACKOFF_NANOS : 0,
@@ -304,23 +359,6 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                 ended = true;
                 close(status, trailers);
             }
-        }
-    }
-
-    /** Records whether an attempt reached a connection. A channel that ignores tracers counts as having sent it. */
-    private static final class SendTracer extends ClientStreamTracer.Factory {
-        volatile boolean attached;
-        volatile boolean sent;
-
-        @Override
-        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-            attached = true;
-            return new ClientStreamTracer() {
-                @Override
-                public void streamCreated(Attributes transport, Metadata requestHeaders) {
-                    sent = true;
-                }
-            };
         }
     }
 }

@@ -28,6 +28,6 @@ final class FailoverChannel extends Channel {
 
     @Override
     public String authority() {
-        return endpoints.current().authority();
+        return endpoints.current().channel.authority();
     }
 }

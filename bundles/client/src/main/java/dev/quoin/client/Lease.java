@@ -25,6 +25,9 @@ public final class Lease implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int RENEWALS_PER_TTL = 3;
 
+    /** With several endpoints, a renewal that has no answer after this part of the TTL is also sent to the next. */
+    private static final int COPIES_PER_TTL = 10;
+
     private final Client client;
     private final Transport transport;
     private final long id;
@@ -37,6 +40,11 @@ public final class Lease implements AutoCloseable {
     private volatile @Nullable Throwable lastFailure;
     private volatile @Nullable Future<?> expiryCheck;
     private volatile @Nullable Future<?> renewal;
+
+    /** The number of acknowledged renewals. It tells the copies of the current renewal from those of earlier ones. */
+    private long round;
+
+    private int copies;
 
     Lease(Client client, Transport transport, long id, Consumer<LeaseKeepAliveResponse> listener) {
         this.client = client;
@@ -70,7 +78,7 @@ public final class Lease implements AutoCloseable {
     /** Stops renewing and revokes the lease, which deletes its keys. */
     public CompletableFuture<LeaseRevokeResponse> revoke() {
         close();
-        return client.call(
+        return client.callIdempotent(
                 LeaseGrpc.getLeaseRevokeMethod(),
                 LeaseRevokeRequest.newBuilder().setID(id).build());
     }
@@ -92,20 +100,34 @@ public final class Lease implements AutoCloseable {
     }
 
     void start(long grantSent, Duration granted) {
-        acknowledged(grantSent, granted);
+        var unused = acknowledge(0, grantSent, granted);
     }
 
     /** Takes on a lease of unknown TTL, which is given up if no renewal succeeds within the timeout. */
     void adopt(Duration timeout) {
         extend(System.nanoTime(), timeout.plusSeconds(1));
-        renew();
+        renew(0);
     }
 
-    private void acknowledged(long sent, Duration granted) {
+    /** Returns false if another copy of the renewal was acknowledged first. */
+    private synchronized boolean acknowledge(long ofRound, long sent, Duration granted) {
+        if (ofRound != round) {
+            return false;
+        }
+        round++;
+        copies = 0;
         acknowledged = true;
         lastFailure = null;
         extend(sent, granted);
-        renewal = transport.schedule(this::renew, sent + granted.toNanos() / RENEWALS_PER_TTL - System.nanoTime());
+        renewAfter(round, sent + granted.toNanos() / RENEWALS_PER_TTL - System.nanoTime());
+        return true;
+    }
+
+    private synchronized void renewAfter(long ofRound, long nanos) {
+        if (ofRound == round) {
+            cancel(renewal);
+            renewal = transport.schedule(() -> renew(ofRound), nanos);
+        }
     }
 
     private void extend(long from, Duration granted) {
@@ -124,33 +146,41 @@ public final class Lease implements AutoCloseable {
     }
 
     /** One short stream for each renewal: it finds a working endpoint and a valid token like any other call. */
-    private void renew() {
-        if (done.isDone()) {
-            return;
+    private void renew(long ofRound) {
+        boolean alone = client.endpoints().size() == 1;
+        int earlier;
+        synchronized (this) {
+            if (done.isDone() || ofRound != round) {
+                return;
+            }
+            earlier = copies++;
+            if (!alone) {
+                renewAfter(ofRound, ttl.toNanos() / COPIES_PER_TTL);
+            }
         }
         long sent = System.nanoTime();
         // With one endpoint there is no other to try, so a slow answer is worth waiting for.
-        Duration timeout = client.endpoints().size() == 1 ? ttl : ttl.dividedBy(RENEWALS_PER_TTL);
         CompletableFuture<LeaseKeepAliveResponse> answer = client.call(
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-                Calls.withTimeout(timeout));
+                Calls.withTimeout(alone ? ttl : ttl.dividedBy(RENEWALS_PER_TTL))
+                        .withOption(Calls.IDEMPOTENT, true)
+                        .withOption(Calls.EARLIER_COPIES, earlier));
         Calls.onDone(answer, (response, failure) -> {
             if (done.isDone()) {
                 return;
             }
             if (failure != null) {
-                retryOrLose(Status.fromThrowable(failure));
+                retryOrLose(ofRound, Status.fromThrowable(failure));
             } else if (response.getTTL() <= 0) {
                 lose(Status.NOT_FOUND.withDescription("etcdserver: requested lease not found"));
-            } else {
-                acknowledged(sent, Duration.ofSeconds(response.getTTL()));
+            } else if (acknowledge(ofRound, sent, Duration.ofSeconds(response.getTTL()))) {
                 listener.accept(response);
             }
         });
     }
 
-    private void retryOrLose(Status status) {
+    private void retryOrLose(long ofRound, Status status) {
         lastFailure = status.asRuntimeException();
         // A wrong password ends a lease only before its first renewal. Later it may be set back in time.
         boolean loginFailed = status.getCode() == Status.Code.INVALID_ARGUMENT && !acknowledged;
@@ -159,7 +189,7 @@ public final class Lease implements AutoCloseable {
                 || status.getCode() == Status.Code.NOT_FOUND) {
             lose(status);
         } else {
-            renewal = transport.schedule(this::renew, RETRY_NANOS);
+            renewAfter(ofRound, RETRY_NANOS);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,20 +45,17 @@ public final class Ownership {
     public CompletableFuture<Boolean> proclaim(ByteString value) {
         PutRequest.Builder put =
                 PutRequest.newBuilder().setKey(key()).setValue(value).setLease(lease.id());
-        return fenced(RequestOp.newBuilder().setRequestPut(put));
+        return Calls.map(client.txn(fenced(RequestOp.newBuilder().setRequestPut(put))), TxnResponse::getSucceeded);
     }
 
-    /** Unlocks or resigns. Completes with false if the ownership was already lost. */
+    /** Unlocks or resigns. Completes with false if the ownership had ended, also by an attempt whose answer was lost. */
     public CompletableFuture<Boolean> release() {
-        return fenced(RequestOp.newBuilder()
+        TxnRequest delete = fenced(RequestOp.newBuilder()
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key())));
+        return Calls.map(client.callIdempotent(KVGrpc.getTxnMethod(), delete), TxnResponse::getSucceeded);
     }
 
-    private CompletableFuture<Boolean> fenced(RequestOp.Builder operation) {
-        TxnRequest txn = TxnRequest.newBuilder()
-                .addCompare(fence())
-                .addSuccess(operation)
-                .build();
-        return Calls.map(client.txn(txn), TxnResponse::getSucceeded);
+    private TxnRequest fenced(RequestOp.Builder operation) {
+        return TxnRequest.newBuilder().addCompare(fence()).addSuccess(operation).build();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.client;
 
+import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
@@ -42,14 +43,16 @@ final class RetryPolicy {
                 || isLearner(status);
     }
 
-    static boolean mayRetry(MethodDescriptor<?, ?> method, Status status, boolean sent, int endpoints) {
+    static boolean mayRetry(boolean repeatable, Status status, boolean sent, int endpoints) {
         if (isLearner(status)) {
             return endpoints > 1;
         }
         return status.getCode() == Status.Code.UNAVAILABLE
-                && (!sent
-                        || "etcdserver: no leader".equals(status.getDescription())
-                        || REPEATABLE.contains(String.valueOf(method.getBareMethodName())));
+                && (!sent || "etcdserver: no leader".equals(status.getDescription()) || repeatable);
+    }
+
+    static boolean isRepeatable(MethodDescriptor<?, ?> method, CallOptions options) {
+        return options.getOption(Calls.IDEMPOTENT) || REPEATABLE.contains(String.valueOf(method.getBareMethodName()));
     }
 
     /** Whether a watch or keep-alive stream that ended with this status should be opened again. */

@@ -82,8 +82,8 @@ public final class Watch implements AutoCloseable {
         if (done.isDone()) {
             return;
         }
-        ClientCall<WatchRequest, WatchResponse> opened =
-                Calls.detached(channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        ClientCall<WatchRequest, WatchResponse> opened = Calls.detached(
+                channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withOption(Calls.IDEMPOTENT, true));
         Metadata headers = new Metadata();
         if (failover.endpoints.names().size() > 1) {
             headers.put(Calls.REQUIRE_LEADER, "true"); // A partitioned member then ends the stream.

@@ -59,6 +59,8 @@ final class FailoverTest {
         Client client = Client.builder()
                 .channels(List.of(member("first", firstMember), member("second", Status.OK)))
                 .failoverTimeout(Duration.ofSeconds(60))
+                // Without probes, which would be among the calls.
+                .keepAlive(Duration.ZERO, Duration.ZERO, false)
                 .build();
         cleanup.add(0, client::close);
         return client;

@@ -1,0 +1,22 @@
+package dev.quoin.client;
+
+import io.grpc.Attributes;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+
+/** Records whether an attempt reached a connection. A channel that ignores tracers counts as having sent it. */
+final class SendTracer extends ClientStreamTracer.Factory {
+    volatile boolean attached;
+    volatile boolean sent;
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+        attached = true;
+        return new ClientStreamTracer() {
+            @Override
+            public void streamCreated(Attributes transport, Metadata requestHeaders) {
+                sent = true;
+            }
+        };
+    }
+}
