@@ -10,6 +10,7 @@ import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,6 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.remoteserviceadmin.EndpointEventListener;
+import org.osgi.service.remoteserviceadmin.EndpointListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,15 +35,19 @@ import org.slf4j.LoggerFactory;
         namespace = "osgi.remoteserviceadmin.discovery",
         version = "1.1.0",
         attribute = "protocols:List<String>=etcd")
+@SuppressWarnings("deprecation") // the specification requires EndpointListener beside EndpointEventListener
 public final class DiscoveryComponent {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryComponent.class);
     private static final String OWN = "quoin.rsa.discovery";
+    private static final String SCOPE = EndpointEventListener.ENDPOINT_LISTENER_SCOPE;
+    private static final String EVENT_LISTENER = "org.osgi.service.remoteserviceadmin.EndpointEventListener";
 
+    private final BundleContext context;
     private final RemoteEndpoints remote;
     private final @Nullable Connection connection;
 
     private record Connection(
-            Publisher publisher, Mirror mirror, ServiceRegistration<EndpointEventListener> registration) {}
+            Publisher publisher, Mirror mirror, LocalEndpoints local, ServiceRegistration<?> registration) {}
 
     @Activate
     public DiscoveryComponent(
@@ -56,6 +62,7 @@ public final class DiscoveryComponent {
         if (config.ttl() < 2 || config.ttl() > 3600) {
             throw new IllegalArgumentException(DiscoveryConfig.PID + ": ttl must be 2 to 3600 seconds");
         }
+        this.context = context;
         String framework = context.getProperty(Constants.FRAMEWORK_UUID);
         remote = new RemoteEndpoints(framework);
         if (client == null) {
@@ -75,38 +82,54 @@ public final class DiscoveryComponent {
                         "cannot follow the remote endpoints, keeping the last: {} {}",
                         status.getCode(),
                         status.getDescription()));
-        Map<String, Object> properties = Map.of(
-                EndpointEventListener.ENDPOINT_LISTENER_SCOPE,
-                "(endpoint.framework.uuid=" + framework + ")",
-                OWN,
-                true);
+        LocalEndpoints local = new LocalEndpoints(publisher);
+        context.addBundleListener(local);
+        Map<String, Object> properties = Map.of(SCOPE, "(endpoint.framework.uuid=" + framework + ")", OWN, true);
+        String[] interfaces = {EVENT_LISTENER, EndpointListener.class.getName()};
         connection = new Connection(
                 publisher,
                 mirror,
-                context.registerService(
-                        EndpointEventListener.class, publisher, FrameworkUtil.asDictionary(properties)));
+                local,
+                context.registerService(interfaces, local, FrameworkUtil.asDictionary(properties)));
     }
 
     @Reference(
             target = "(!(" + OWN + "=*))",
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC)
-    void bindListener(EndpointEventListener listener, Map<String, Object> properties) {
-        remote.listen(listener, properties.get(EndpointEventListener.ENDPOINT_LISTENER_SCOPE));
+    void bindListener(EndpointEventListener listener, ServiceReference<?> service) {
+        remote.listen(service, listener, service.getProperty(SCOPE));
     }
 
-    void updatedListener(EndpointEventListener listener, Map<String, Object> properties) {
-        bindListener(listener, properties);
+    void updatedListener(EndpointEventListener listener, ServiceReference<?> service) {
+        bindListener(listener, service);
     }
 
-    void unbindListener(EndpointEventListener listener) {
-        remote.forget(listener);
+    void unbindListener(ServiceReference<?> service) {
+        remote.forget(service);
+    }
+
+    @Reference(
+            target = "(!(objectClass=" + EVENT_LISTENER + "))",
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC)
+    void bindDeprecatedListener(EndpointListener listener, ServiceReference<?> service) {
+        remote.listenDeprecated(service, listener, service.getProperty(SCOPE));
+    }
+
+    void updatedDeprecatedListener(EndpointListener listener, ServiceReference<?> service) {
+        bindDeprecatedListener(listener, service);
+    }
+
+    void unbindDeprecatedListener(ServiceReference<?> service) {
+        remote.forget(service);
     }
 
     @Deactivate
     void stop() throws InterruptedException {
         if (connection != null) {
             connection.registration().unregister();
+            context.removeBundleListener(connection.local());
             connection.mirror().close();
             connection.publisher().close();
         }

@@ -2,11 +2,15 @@ package dev.quoin.rsa.discovery;
 
 import dev.quoin.client.Keys;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Filter;
 import org.osgi.framework.FrameworkUtil;
@@ -18,68 +22,112 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The endpoints that have been reported to one listener. All events of an endpoint name the same filter: Aries keeps
- * its imports by filter.
+ * The endpoints that have been reported to one listener (Compendium §122.6.5). An event names the first filter of the scope
+ * that matches. A removal is repeated for each other filter that an event of the endpoint has named: Aries keeps its imports by
+ * filter, and other listeners ignore the removal of an endpoint that they do not have.
  */
 final class Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 
     private record Scope(String text, Filter filter) {}
 
-    private record Announced(EndpointDescription endpoint, String filter) {}
+    private record Announced(EndpointDescription endpoint, Set<String> filters) {}
 
     private final EndpointEventListener listener;
+    private final boolean takesModifications;
     private final Map<String, Announced> announced = new HashMap<>();
-    private volatile List<Scope> scopes = List.of();
+    private List<Scope> scopes = List.of();
 
-    Subscription(EndpointEventListener listener) {
+    /** The filters that have left the scope since the last report. The listener may have dropped their endpoints. */
+    private final Set<String> withdrawn = new HashSet<>();
+
+    private volatile boolean closed;
+
+    /** @param takesModifications false for an {@code EndpointListener}, which gets a removal and an addition instead */
+    Subscription(EndpointEventListener listener, boolean takesModifications) {
         this.listener = listener;
+        this.takesModifications = takesModifications;
     }
 
     /** @param property a filter, or an array or a collection of them */
-    void scope(@Nullable Object property) {
+    synchronized void scope(@Nullable Object property) {
         Collection<?> texts = property instanceof Collection<?> many
                 ? many
-                : property instanceof String[] array
-                        ? List.of(array)
+                : property instanceof Object[] array
+                        ? Arrays.asList(array)
                         : property == null ? List.of() : List.of(property);
         List<Scope> next = new ArrayList<>();
-        for (Object text : texts) {
+        for (Object element : texts) {
+            String text = String.valueOf(element);
             try {
-                next.add(new Scope(text.toString(), FrameworkUtil.createFilter(text.toString())));
+                next.add(new Scope(text, FrameworkUtil.createFilter(text)));
             } catch (InvalidSyntaxException e) {
-                LOG.warn("ignored a listener's scope {}: it is not a filter", Keys.quoted(Keys.of(text.toString())));
+                LOG.warn("ignored a listener's scope {}: it is not a filter", Keys.quoted(Keys.of(text)));
             }
         }
+        Set<String> gone = new HashSet<>();
+        scopes.forEach(scope -> gone.add(scope.text()));
+        next.forEach(scope -> gone.remove(scope.text()));
+        withdrawn.addAll(gone);
         scopes = next;
+    }
+
+    /** Sends no further event. */
+    void close() {
+        closed = true;
     }
 
     /** Sends the events that lead to these endpoints, by ID. One thread at a time. */
     void report(Map<String, EndpointDescription> endpoints) {
+        List<Scope> scope;
+        Set<String> dropped;
+        synchronized (this) {
+            scope = scopes;
+            dropped = Set.copyOf(withdrawn);
+            withdrawn.clear();
+        }
         for (Announced former : List.copyOf(announced.values())) {
-            EndpointDescription now = endpoints.get(former.endpoint().getId());
-            if (now == null
-                    || !Objects.equals(now.getFrameworkUUID(), former.endpoint().getFrameworkUUID())) {
-                announced.remove(former.endpoint().getId());
-                send(EndpointEvent.REMOVED, former.endpoint(), former.filter());
+            EndpointDescription before = former.endpoint();
+            EndpointDescription now = endpoints.get(before.getId());
+            if (now == null || !Objects.equals(now.getFrameworkUUID(), before.getFrameworkUUID())) {
+                remove(EndpointEvent.REMOVED, before, former, scope);
+            } else if (firstMatch(scope, now) == null) {
+                remove(EndpointEvent.MODIFIED_ENDMATCH, takesModifications ? now : before, former, scope);
+            } else if (!takesModifications && !sameProperties(before, now)) {
+                remove(EndpointEvent.REMOVED, before, former, scope);
             }
         }
         endpoints.forEach((id, endpoint) -> {
+            String match = firstMatch(scope, endpoint);
+            if (match == null) {
+                return;
+            }
             Announced former = announced.get(id);
-            String match = firstMatch(endpoint);
-            if (former == null) {
-                if (match != null) {
-                    announced.put(id, new Announced(endpoint, match));
-                    send(EndpointEvent.ADDED, endpoint, match);
-                }
-            } else if (match == null) {
-                announced.remove(id);
-                send(EndpointEvent.MODIFIED_ENDMATCH, endpoint, former.filter());
-            } else if (!sameProperties(former.endpoint(), endpoint)) {
-                announced.put(id, new Announced(endpoint, former.filter()));
-                send(EndpointEvent.MODIFIED, endpoint, former.filter());
+            Set<String> filters = former == null ? new LinkedHashSet<>() : former.filters();
+            boolean added = former == null || filters.stream().anyMatch(dropped::contains);
+            boolean modified = former != null && !sameProperties(former.endpoint(), endpoint);
+            if (added || modified) {
+                filters.add(match);
+                announced.put(id, new Announced(endpoint, filters));
+            }
+            if (added) {
+                send(EndpointEvent.ADDED, endpoint, match);
+            }
+            if (modified) {
+                send(EndpointEvent.MODIFIED, endpoint, match);
             }
         });
+    }
+
+    private void remove(int type, EndpointDescription endpoint, Announced former, List<Scope> scope) {
+        announced.remove(endpoint.getId());
+        Set<String> filters = new LinkedHashSet<>();
+        String match = firstMatch(scope, former.endpoint());
+        if (match != null) {
+            filters.add(match);
+        }
+        filters.addAll(former.filters());
+        filters.forEach(filter -> send(type, endpoint, filter));
     }
 
     /** Descriptions are equal if their IDs are. */
@@ -90,7 +138,7 @@ final class Subscription {
                         .allMatch(entry -> Objects.deepEquals(entry.getValue(), others.get(entry.getKey())));
     }
 
-    private @Nullable String firstMatch(EndpointDescription endpoint) {
+    private static @Nullable String firstMatch(List<Scope> scopes, EndpointDescription endpoint) {
         return scopes.stream()
                 .filter(scope -> scope.filter().matches(endpoint.getProperties()))
                 .map(Scope::text)
@@ -100,8 +148,10 @@ final class Subscription {
 
     private void send(int type, EndpointDescription endpoint, String filter) {
         try {
-            listener.endpointChanged(new EndpointEvent(type, endpoint), filter);
-        } catch (RuntimeException | LinkageError e) {
+            if (!closed) {
+                listener.endpointChanged(new EndpointEvent(type, endpoint), filter);
+            }
+        } catch (RuntimeException | LinkageError | AssertionError e) {
             LOG.warn("a listener failed on the endpoint {}", Keys.quoted(Keys.of(endpoint.getId())), e);
         }
     }

@@ -16,7 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.osgi.service.remoteserviceadmin.EndpointDescription;
 
 final class SubscriptionTest {
-    private static EndpointDescription endpoint(String framework, String name, Object value) {
+    private final List<String> events = new ArrayList<>();
+    private final Subscription subscription = new Subscription(
+            (event, filter) -> {
+                events.add(event.getType() + filter);
+                throw new IllegalStateException("a faulty listener");
+            },
+            true);
+
+    static EndpointDescription endpoint(String framework, String name, Object value) {
         return new EndpointDescription(Map.of(
                 "endpoint.id",
                 "e",
@@ -32,28 +40,60 @@ final class SubscriptionTest {
                 value));
     }
 
+    private void report(String framework, int n) {
+        subscription.report(Map.of("e", endpoint(framework, "n", n)));
+    }
+
     @Test
-    void reportsEachChangeOnceUnderTheSameFilterEvenIfTheListenerThrows() {
-        List<String> events = new ArrayList<>();
-        Subscription subscription = new Subscription((event, filter) -> {
-            events.add(event.getType() + filter);
-            throw new IllegalStateException("a faulty listener");
-        });
-        subscription.scope(new String[] {"not a filter", "(n<=2)"});
-        subscription.report(Map.of("e", endpoint("one", "n", 1)));
-        subscription.scope(List.of("(n=1)", "(n<=2)"));
-        subscription.report(Map.of("e", endpoint("one", "n", 1)));
-        subscription.report(Map.of("e", endpoint("one", "n", 2)));
-        subscription.report(Map.of("e", endpoint("restarted", "n", 1)));
-        subscription.report(Map.of("e", endpoint("restarted", "n", 3)));
+    void reportsEachChangeOnceEvenIfTheListenerThrows() {
+        subscription.scope(new String[] {"not a filter", null, "(N<=2)"});
+        report("one", 1);
+        report("one", 1);
+        report("one", 2);
+        report("restarted", 1);
+        report("restarted", 3);
         subscription.report(Map.of());
         assertThat(events)
                 .containsExactly(
-                        ADDED + "(n<=2)",
-                        MODIFIED + "(n<=2)",
-                        REMOVED + "(n<=2)",
-                        ADDED + "(n=1)",
-                        MODIFIED_ENDMATCH + "(n=1)");
+                        ADDED + "(N<=2)",
+                        MODIFIED + "(N<=2)",
+                        REMOVED + "(N<=2)",
+                        ADDED + "(N<=2)",
+                        MODIFIED_ENDMATCH + "(N<=2)");
+    }
+
+    @Test
+    void aModificationNamesTheFirstFilterThatMatchesAndARemovalAllThatWereNamed() {
+        subscription.scope(List.of("(n=1)", "(n=2)", "(n>=1)"));
+        report("f", 1);
+        report("f", 2);
+        subscription.report(Map.of());
+        assertThat(events).containsExactly(ADDED + "(n=1)", MODIFIED + "(n=2)", REMOVED + "(n=2)", REMOVED + "(n=1)");
+    }
+
+    @Test
+    void aListenerWithoutAFilterGetsNothingUntilItHasOneNorAfterItIsGone() {
+        subscription.scope(null);
+        report("f", 1);
+        subscription.scope(List.of());
+        report("f", 1);
+        assertThat(events).isEmpty();
+        subscription.scope("(n=1)");
+        report("f", 1);
+        subscription.close();
+        subscription.report(Map.of());
+        assertThat(events).containsExactly(ADDED + "(n=1)");
+    }
+
+    @Test
+    void anEndpointIsAddedAgainIfItLeftTheScopeBetweenTwoReports() {
+        subscription.scope("(n=1)");
+        report("f", 1);
+        subscription.scope("(n=2)");
+        subscription.scope("(n=1)");
+        report("f", 1);
+        report("f", 1);
+        assertThat(events).containsExactly(ADDED + "(n=1)", ADDED + "(n=1)");
     }
 
     @Test
