@@ -22,6 +22,11 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
             required = false)
     String state$_$file() default "";
 
+    @AttributeDefinition(
+            description = "Prefix of the key in which this framework reports what it took; empty for no report",
+            required = false)
+    String status$_$prefix() default "/quoin/config-status/";
+
     @AttributeDefinition(description = "Filter that chooses the Client service")
     String client_target() default "(quoin.role=member)";
 }

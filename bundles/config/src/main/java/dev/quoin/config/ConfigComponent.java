@@ -6,6 +6,7 @@ import dev.quoin.client.Mirror;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationListener;
@@ -33,7 +34,8 @@ public final class ConfigComponent {
     private static final String STATE_FILE = "quoin.config";
 
     private final ServiceRegistration<ConfigurationListener> listener;
-    private final @Nullable Mirror mirror;
+    private @Nullable Mirror mirror;
+    private @Nullable Reporter reporter;
 
     @Activate
     public ConfigComponent(
@@ -46,29 +48,38 @@ public final class ConfigComponent {
             @Reference(name = "admin") ConfigurationAdmin admin,
             BundleContext context,
             ClusterConfig config) {
-        LocalConfigurations local = new LocalConfigurations(admin);
+        String prefix = config.prefix().strip();
+        StateFile state = StateFile.read(stateFile(context, config), prefix);
+        Report report = new Report(prefix);
+        LocalConfigurations local = new LocalConfigurations(admin, state, report);
         Synchronizer synchronizer = new Synchronizer(
-                Keys.of(config.prefix().strip()),
-                new PidRules(config.denied$_$pids()),
-                new StateFile(stateFile(context, config), config.prefix().strip()),
-                local::replaceAll);
+                Keys.of(prefix), new PidRules(config.denied$_$pids()), state, report, local::replaceAll);
         listener = context.registerService(ConfigurationListener.class, local, null);
         synchronizer.restore();
         if (client == null) {
             LOG.info("cluster configurations wait for a client that matches {}", config.client_target());
+            return;
         }
-        mirror = client == null
-                ? null
-                : client.mirror(
-                        Keys.of(config.prefix().strip()),
-                        synchronizer::update,
-                        status -> LOG.warn(
-                                "cannot follow the cluster's configurations, keeping the last: {} {}",
-                                status.getCode(),
-                                status.getDescription()));
+        mirror = client.mirror(Keys.of(prefix), synchronizer::update, status -> {
+            LOG.warn(
+                    "cannot follow the cluster's configurations, keeping the last: {} {}",
+                    status.getCode(),
+                    status.getDescription());
+            report.problem("it cannot follow the keys: " + status.getCode() + " " + status.getDescription());
+        });
+        String statusKey = config.status$_$prefix().strip() + context.getProperty(Constants.FRAMEWORK_UUID);
+        if (config.status$_$prefix().isBlank()) {
+            return;
+        } else if (statusKey.startsWith(prefix)) {
+            // Each report would be a change to report.
+            LOG.warn("this framework reports no status, because its status-prefix is within its prefix");
+            return;
+        }
+        reporter = new Reporter(client, statusKey, report);
+        reporter.start();
     }
 
-    /** {@code bin/etcd} discards the bundles' own data at each start. */
+    /** {@code bin/etcd} and bnd's launcher discard the bundles' own data at each start. */
     private static Path stateFile(BundleContext context, ClusterConfig config) {
         if (!config.state$_$file().isBlank()) {
             return Path.of(config.state$_$file().strip());
@@ -78,10 +89,13 @@ public final class ConfigComponent {
     }
 
     @Deactivate
-    void stop() {
+    void stop() throws InterruptedException {
         listener.unregister();
         if (mirror != null) {
             mirror.close();
+        }
+        if (reporter != null) {
+            reporter.close();
         }
     }
 }

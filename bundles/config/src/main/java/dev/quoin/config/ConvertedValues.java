@@ -36,7 +36,8 @@ final class ConvertedValues {
         return true;
     }
 
-    private static List<@Nullable Object> elements(Object converted) {
+    /** Those of an array or a collection, or else the value itself. */
+    static List<@Nullable Object> elements(Object converted) {
         List<@Nullable Object> elements = new ArrayList<>();
         if (converted instanceof Collection<?> collection) {
             collection.forEach(elements::add);

@@ -1,5 +1,6 @@
 package dev.quoin.config;
 
+import dev.quoin.config.StateFile.Section;
 import java.io.IOException;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -14,55 +15,106 @@ import org.osgi.service.cm.ConfigurationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the cluster's configurations to Config Admin. A private property tells them from those that were made locally. */
+/**
+ * Writes the cluster's configurations to Config Admin, each with the digest of its properties in a private property. A
+ * configuration is the cluster's while that digest is right. Any other is local: it is never deleted, and replaced only by force.
+ */
 final class LocalConfigurations implements ConfigurationListener {
+    static final String MARK = ".quoin.config";
+
     private static final Logger LOG = LoggerFactory.getLogger(LocalConfigurations.class);
-    private static final String MARK = ".quoin.config";
     private static final String ANY_LOCATION = "?";
 
-    private final ConfigurationAdmin admin;
-    private final Map<String, JsonConfiguration> handled = new HashMap<>();
+    /** The mark of releases that kept no digest. */
+    private static final String MARK_WITHOUT_DIGEST = "true";
 
-    LocalConfigurations(ConfigurationAdmin admin) {
+    private final ConfigurationAdmin admin;
+    private final StateFile state;
+    private final Report report;
+    private final Map<String, Report.State> outcomes = new HashMap<>();
+    private Map<String, JsonConfiguration> wanted = Map.of();
+
+    /**
+     * For each forced value that was applied, the digest of its text, and after a space that of the local configuration which it
+     * replaced. That one is replaced again, because a file brings it back at each start; a later local change stays.
+     */
+    private final Map<String, String> forced;
+
+    LocalConfigurations(ConfigurationAdmin admin, StateFile state, Report report) {
         this.admin = admin;
+        this.state = state;
+        this.report = report;
+        forced = new HashMap<>(state.get(Section.FORCED));
     }
 
-    /** Afterwards the marked configurations are these. One that fails is logged, and tried again at the next call. */
-    synchronized void replaceAll(Map<String, JsonConfiguration> wanted) {
-        handled.keySet().retainAll(wanted.keySet());
-        wanted.forEach(this::apply);
+    /** Afterwards the cluster's configurations are these. One that fails is logged, and tried again at the next call. */
+    synchronized void replaceAll(Map<String, JsonConfiguration> next) {
+        Map<String, JsonConfiguration> former = wanted;
+        wanted = next;
+        outcomes.keySet().retainAll(next.keySet());
+        forced.keySet().retainAll(next.keySet());
+        next.forEach((pid, configuration) -> {
+            if (!configuration.equals(former.get(pid)) || outcomes.get(pid) == Report.State.FAILED) {
+                outcomes.remove(pid);
+                apply(pid, configuration);
+            }
+        });
         try {
             Configuration[] marked = admin.listConfigurations("(" + MARK + "=*)");
             for (Configuration configuration : marked == null ? new Configuration[0] : marked) {
                 String pid = configuration.getPid();
-                if (!wanted.containsKey(pid)) {
-                    configuration.delete();
-                    LOG.info("deleted the configuration {}", pid);
+                if (!next.containsKey(pid)) {
+                    deleteUnlessLocal(configuration, former.containsKey(pid));
                 }
             }
         } catch (IOException | InvalidSyntaxException | RuntimeException e) {
             LOG.error("cannot delete the configurations that the cluster no longer has: {}", e.toString());
         }
+        publish();
     }
 
-    /** The cluster's configuration takes the place of one that is deleted locally. */
+    private void deleteUnlessLocal(Configuration configuration, boolean keyJustDeleted) throws IOException {
+        String pid = configuration.getPid();
+        Map<String, Object> present = properties(configuration);
+        if (Digests.of(present).equals(present.get(MARK))) {
+            configuration.delete();
+            LOG.info("deleted the configuration {}", pid);
+        } else if (keyJustDeleted) {
+            LOG.warn("kept the configuration {}, whose key was deleted, because it was changed locally", pid);
+        }
+    }
+
+    /** Notes a local change. The cluster's configuration takes the place of one that is deleted locally. */
     @Override
     public synchronized void configurationEvent(ConfigurationEvent event) {
-        if (event.getType() == ConfigurationEvent.CM_DELETED) {
-            JsonConfiguration wanted = handled.remove(event.getPid());
-            if (wanted != null) {
-                apply(event.getPid(), wanted);
+        String pid = event.getPid();
+        JsonConfiguration configuration = wanted.get(pid);
+        if (configuration != null) {
+            Report.State before = outcomes.get(pid);
+            apply(pid, configuration);
+            if (outcomes.get(pid) != before) {
+                publish();
             }
         }
     }
 
+    private void publish() {
+        state.set(Section.FORCED, forced);
+        state.save();
+        report.outcomes(outcomes);
+    }
+
     private void apply(String pid, JsonConfiguration configuration) {
         try {
-            if (!configuration.equals(handled.get(pid))) {
-                write(pid, configuration);
-                handled.put(pid, configuration);
+            Report.State outcome = write(pid, configuration) ? Report.State.APPLIED : Report.State.LOCAL;
+            if (outcomes.put(pid, outcome) != outcome && outcome == Report.State.LOCAL) {
+                LOG.warn(
+                        "kept the local configuration {}; to replace it, delete it, or put a new value with"
+                                + " \":configurator:policy\": \"force\"",
+                        pid);
             }
         } catch (IOException | RuntimeException e) {
+            outcomes.put(pid, Report.State.FAILED);
             // Its message may hold a value.
             LOG.error(
                     "Config Admin does not take the configuration {}: {}",
@@ -71,19 +123,44 @@ final class LocalConfigurations implements ConfigurationListener {
         }
     }
 
-    private void write(String pid, JsonConfiguration wanted) throws IOException {
+    /** Returns false if a local configuration stays. */
+    private boolean write(String pid, JsonConfiguration value) throws IOException {
         String[] parts = pid.split("~", 2);
         Configuration configuration = parts.length == 1
                 ? admin.getConfiguration(pid, ANY_LOCATION)
                 : admin.getFactoryConfiguration(parts[0], parts[1], ANY_LOCATION);
-        Dictionary<String, Object> present = configuration.getProperties();
-        if (present != null && present.get(MARK) == null && !wanted.force()) {
-            LOG.warn("kept the local configuration {}; to replace it, add \":configurator:policy\": \"force\"", pid);
-            return;
+        Map<String, Object> present = properties(configuration);
+        String found = Digests.of(present);
+        String digest = Digests.of(value.properties());
+        boolean local = !present.isEmpty()
+                && !found.equals(present.get(MARK))
+                && !(MARK_WITHOUT_DIGEST.equals(present.get(MARK)) && found.equals(digest));
+        String text = value.force() ? Digests.of(value.text()) + " " : "";
+        String earlier = forced.getOrDefault(pid, "");
+        boolean firstForce = value.force() && !earlier.startsWith(text);
+        // The mark tells an edit that sets the replaced values again from the replaced file itself.
+        String replaced = found + present.getOrDefault(MARK, "");
+        if (local && !firstForce && !(value.force() && earlier.equals(text + replaced))) {
+            return false;
         }
-        Map<String, Object> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        properties.putAll(wanted.properties());
-        properties.put(MARK, "true");
-        configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties));
+        if (!found.equals(digest) || !digest.equals(present.get(MARK))) {
+            Map<String, Object> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            properties.putAll(value.properties());
+            properties.put(MARK, digest);
+            configuration.update(FrameworkUtil.asDictionary(properties));
+        }
+        if (firstForce) {
+            // Without a local configuration now, the one that an earlier value replaced may still come back.
+            forced.put(pid, text + (local ? replaced : earlier.substring(earlier.indexOf(' ') + 1)));
+        } else if (!value.force()) {
+            forced.remove(pid);
+        }
+        return true;
+    }
+
+    /** Empty if the configuration was never updated; otherwise it has at least its PID. */
+    private static Map<String, Object> properties(Configuration configuration) {
+        Dictionary<String, Object> properties = configuration.getProperties();
+        return properties == null ? Map.of() : FrameworkUtil.asMap(properties);
     }
 }

@@ -9,8 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** Which PIDs the cluster may set. */
 final class PidRules {
     private static final int LENGTH_MAX = 200;
-    private static final String NAME = "[\\w-]+(\\.[\\w-]+)*";
-    private static final Pattern PID = Pattern.compile(NAME + "(~" + NAME + ")?");
+    private static final String NAME = "[\\p{L}\\p{N}_$-]+(\\.[\\p{L}\\p{N}_$-]+)*";
+
+    /** A targeted PID adds {@code |BSN}, {@code |BSN|VERSION} or {@code |BSN|VERSION|LOCATION} (Compendium §104.3.2). */
+    private static final String TARGET = "(\\|" + NAME + "(\\|" + NAME + "(\\|[\\p{Graph}&&[^~]]+)?)?)?";
+
+    private static final Pattern PID = Pattern.compile(NAME + TARGET + "(~" + NAME + "([:@]" + NAME + ")*)?");
 
     private final List<String> denied;
 
@@ -23,16 +27,20 @@ final class PidRules {
     /** Case is ignored, because Config Admin may keep its files on a file system that ignores it. */
     void check(String pid) throws InvalidConfigurationException {
         if (pid.length() > LENGTH_MAX || !PID.matcher(pid).matches()) {
-            throw new InvalidConfigurationException("the key must end in PID or FACTORY~NAME: at most " + LENGTH_MAX
-                    + " letters, digits, '_' and '-', with single dots between them");
+            throw new InvalidConfigurationException("the key must end in PID, PID|BUNDLE or FACTORY~NAME: at most "
+                    + LENGTH_MAX + " letters, digits, '_', '$' and '-', with single dots between them");
         }
         String name = pid.toLowerCase(Locale.ROOT);
         for (String pattern : denied) {
-            if (pattern.endsWith("*")
-                    ? name.startsWith(pattern.substring(0, pattern.length() - 1))
-                    : (name.equals(pattern) || name.startsWith(pattern + "~"))) {
+            if (matches(pattern, name) || matches(pattern, name.replaceFirst("\\|[^~]*", ""))) {
                 throw new InvalidConfigurationException("denied-pids has " + pattern);
             }
         }
+    }
+
+    private static boolean matches(String pattern, String name) {
+        return pattern.endsWith("*")
+                ? name.startsWith(pattern.substring(0, pattern.length() - 1))
+                : name.equals(pattern) || name.startsWith(pattern + "~") || name.startsWith(pattern + "|");
     }
 }

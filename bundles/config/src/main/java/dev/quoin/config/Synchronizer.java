@@ -2,12 +2,13 @@ package dev.quoin.config;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Keys;
+import dev.quoin.config.Report.Checked;
+import dev.quoin.config.StateFile.Section;
 import dev.quoin.rpc.mvccpb.KeyValue;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -23,39 +24,40 @@ final class Synchronizer {
     private final ByteString prefix;
     private final PidRules rules;
     private final StateFile state;
+    private final Report report;
     private final Consumer<Map<String, JsonConfiguration>> target;
 
     private Map<String, JsonConfiguration> good = new TreeMap<>();
-    private Map<String, JsonConfiguration> saved = Map.of();
 
     /** What was checked already, so that a bad value is logged once. */
-    private Map<ByteString, KeyValue> seen = Map.of();
+    private Map<KeyValue, Checked> seen = Map.of();
 
     private boolean tooLarge;
 
-    Synchronizer(ByteString prefix, PidRules rules, StateFile state, Consumer<Map<String, JsonConfiguration>> target) {
+    Synchronizer(
+            ByteString prefix,
+            PidRules rules,
+            StateFile state,
+            Report report,
+            Consumer<Map<String, JsonConfiguration>> target) {
         this.prefix = prefix;
         this.rules = rules;
         this.state = state;
+        this.report = report;
         this.target = target;
     }
 
     /** Applies what was saved. Without a saved state, what the framework has stays until the cluster answers. */
     void restore() {
-        try {
-            state.read().forEach((pid, text) -> {
-                try {
-                    rules.check(pid);
-                    good.put(pid, JsonConfiguration.parse(text));
-                } catch (InvalidConfigurationException e) {
-                    LOG.error("refused the saved configuration {}: {}", Keys.quoted(Keys.of(pid)), e.getMessage());
-                }
-            });
-        } catch (IOException e) {
-            LOG.error("cannot read {}, waiting for the cluster: {}", state.file(), e.toString());
-        }
+        state.get(Section.VALUES).forEach((pid, text) -> {
+            try {
+                rules.check(pid);
+                good.put(pid, JsonConfiguration.parse(text));
+            } catch (InvalidConfigurationException e) {
+                LOG.error("refused the saved configuration {}: {}", Keys.quoted(Keys.of(pid)), e.getMessage());
+            }
+        });
         if (!good.isEmpty()) {
-            saved = good;
             target.accept(good);
         }
     }
@@ -63,43 +65,64 @@ final class Synchronizer {
     /** @param entries all keys with the prefix */
     void update(List<KeyValue> entries) {
         if (!fits(entries)) {
+            report.problem("the prefix has more than " + (BYTES_MAX >> 20) + " MiB");
             return;
         }
         Map<String, JsonConfiguration> next = new TreeMap<>();
-        Map<ByteString, KeyValue> checked = new HashMap<>();
+        Map<KeyValue, Checked> checked = new HashMap<>();
+        List<Checked> inOrder = new ArrayList<>();
+        Map<String, String> texts = new HashMap<>();
+        Map<String, String> revisions = new HashMap<>();
         for (KeyValue entry : entries) {
             String pid = pid(entry);
             JsonConfiguration last = good.get(pid);
             if (last != null) {
                 next.put(pid, last);
             }
-            checked.put(entry.getKey(), entry);
-            if (Objects.equals(entry, seen.get(entry.getKey()))) {
-                continue;
-            }
-            try {
-                rules.check(pid);
-                if (!entry.getValue().isValidUtf8()) {
-                    throw new InvalidConfigurationException("it is not UTF-8");
-                }
-                String text = entry.getValue().toStringUtf8();
-                if (last == null || !last.text().equals(text)) {
-                    next.put(pid, JsonConfiguration.parse(text));
-                    LOG.info("took the configuration {} of revision {}", pid, entry.getModRevision());
-                }
-            } catch (InvalidConfigurationException e) {
-                LOG.error(
-                        "refused the configuration {} of revision {}{}: {}",
-                        Keys.quoted(entry.getKey()),
-                        entry.getModRevision(),
-                        last == null ? "" : ", keeping the last good one",
-                        e.getMessage());
+            Checked known = seen.get(entry);
+            Checked result = known == null ? check(entry, next) : known;
+            checked.put(entry, result);
+            inOrder.add(result);
+            if (result.lastGood() > 0) {
+                revisions.put(pid, Long.toString(result.lastGood()));
             }
         }
         good = next;
         seen = checked;
-        save();
+        good.forEach((pid, configuration) -> texts.put(pid, configuration.text()));
+        state.set(Section.VALUES, texts);
+        state.set(Section.REVISIONS, revisions);
+        state.save();
         target.accept(good);
+        report.checked(inOrder);
+    }
+
+    /** Puts a valid value into the map, in place of the last good one. */
+    private Checked check(KeyValue entry, Map<String, JsonConfiguration> configurations) {
+        String pid = pid(entry);
+        JsonConfiguration last = configurations.get(pid);
+        try {
+            rules.check(pid);
+            if (!entry.getValue().isValidUtf8()) {
+                throw new InvalidConfigurationException("it is not UTF-8");
+            }
+            String text = entry.getValue().toStringUtf8();
+            if (last == null || !last.text().equals(text)) {
+                configurations.put(pid, JsonConfiguration.parse(text));
+                LOG.info("took the configuration {} of revision {}", pid, entry.getModRevision());
+            }
+            return new Checked(pid, entry.getModRevision(), entry.getModRevision(), "");
+        } catch (InvalidConfigurationException e) {
+            LOG.error(
+                    "refused the configuration {} of revision {}{}: {}",
+                    Keys.quoted(entry.getKey()),
+                    entry.getModRevision(),
+                    last == null ? "" : ", keeping the last good one",
+                    e.getMessage());
+            String saved = state.get(Section.REVISIONS).getOrDefault(pid, "");
+            long lastGood = last != null && saved.matches("[0-9]{1,18}") ? Long.parseLong(saved) : 0;
+            return new Checked(pid, entry.getModRevision(), lastGood, String.valueOf(e.getMessage()));
+        }
     }
 
     private String pid(KeyValue entry) {
@@ -124,19 +147,5 @@ final class Synchronizer {
         }
         tooLarge = bytes > BYTES_MAX;
         return !tooLarge;
-    }
-
-    private void save() {
-        try {
-            if (!good.equals(saved)) {
-                state.write(good);
-                saved = good;
-            }
-        } catch (IOException e) {
-            LOG.error(
-                    "cannot write {}; a restart without the cluster would get older configurations: {}",
-                    state.file(),
-                    e.toString());
-        }
     }
 }

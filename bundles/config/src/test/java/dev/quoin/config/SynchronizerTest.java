@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,8 @@ final class SynchronizerTest {
         Synchronizer synchronizer = new Synchronizer(
                 Keys.of("/c/"),
                 new PidRules(new String[] {denied}),
-                new StateFile(directory.resolve("state"), "/c/"),
+                StateFile.read(directory.resolve("state"), "/c/"),
+                new Report("/c/"),
                 all -> applied = all);
         synchronizer.restore();
         return synchronizer;
@@ -187,5 +189,24 @@ final class SynchronizerTest {
         assertThat(applied).containsOnlyKeys("f2", "g");
         started("g");
         assertThat(applied).containsOnlyKeys("f2");
+    }
+
+    @Test
+    void takesNestedClassesAndTargetedPidsUnlessTheirPidIsDenied() {
+        List<String> taken = List.of(
+                "a.Outer$Inner",
+                "a.Größe",
+                "p|a.b",
+                "p|a.b|1.2.3.RC-1",
+                "p|b|1|mvn:g/a/1",
+                "p|b~x",
+                "p~host:80",
+                "g~2");
+        List<String> refused = List.of("f|b", "f|b|1~x", "g|b~1", "dev.quoin.log|b", "p|", "p||1", "p|b|1|a b", "p/q");
+        started("dev.quoin.*, f, g~1")
+                .update(Stream.concat(taken.stream(), refused.stream())
+                        .map(pid -> entry(pid, "{}"))
+                        .toList());
+        assertThat(applied).containsOnlyKeys(taken);
     }
 }
