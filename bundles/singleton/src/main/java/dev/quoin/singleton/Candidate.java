@@ -8,6 +8,7 @@ import dev.quoin.client.Mirror;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +36,7 @@ final class Candidate {
 
     private final Client client;
     private final ByteString prefix;
+    private final ByteString namePrefix;
     private final String framework;
     private final Duration ttl;
     private final Function<KeyValue, Runnable> activation;
@@ -45,9 +47,15 @@ final class Candidate {
 
     /** @param activation begins to lead with a key, and returns what ends that */
     Candidate(
-            Client client, ByteString prefix, String framework, Duration ttl, Function<KeyValue, Runnable> activation) {
+            Client client,
+            String groupsPrefix,
+            String group,
+            String framework,
+            Duration ttl,
+            Function<KeyValue, Runnable> activation) {
         this.client = client;
-        this.prefix = prefix;
+        prefix = Keys.of(groupsPrefix + group + "/");
+        namePrefix = Keys.of(groupsPrefix + "@");
         this.framework = framework;
         this.ttl = ttl;
         this.activation = activation;
@@ -70,10 +78,12 @@ final class Candidate {
     }
 
     private void run() {
+        // PID@HOST. It may wait for a name server, so it is read before there is a lease.
+        String name = ManagementFactory.getRuntimeMXBean().getName();
         try {
             while (!stopped) {
                 try {
-                    campaign();
+                    campaign(name);
                 } catch (RuntimeException e) {
                     Status status = Status.fromThrowable(e);
                     if (status.getCode() != lastFailure && !stopped) {
@@ -90,7 +100,7 @@ final class Candidate {
     }
 
     /** One lease, from its grant to its revocation. */
-    private void campaign() throws InterruptedException {
+    private void campaign(String name) throws InterruptedException {
         Lease lease = await(client.lease(ttl));
         try {
             var unused = lease.done().whenComplete((result, failure) -> wakeUp.release());
@@ -101,6 +111,12 @@ final class Candidate {
                     .setLease(lease.id())
                     .build()));
             lastFailure = Status.Code.OK;
+            // Only quoin singleton list reads the name, so a candidate whose user may not write it goes on.
+            var unusedName = client.put(PutRequest.newBuilder()
+                    .setKey(namePrefix.concat(Keys.of(Long.toHexString(lease.id()))))
+                    .setValue(Keys.of(name))
+                    .setLease(lease.id())
+                    .build());
             AtomicReference<Place> place = new AtomicReference<>(new Place(true, KeyValue.getDefaultInstance()));
             Mirror mirror = client.mirror(
                     prefix,

@@ -1,7 +1,6 @@
 package dev.quoin.singleton;
 
 import dev.quoin.client.Client;
-import dev.quoin.client.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,19 +57,17 @@ public final class SingletonComponent {
         String framework = context.getProperty(Constants.FRAMEWORK_UUID);
         Duration ttl = Duration.ofSeconds(config.ttl());
         for (String group : GroupNames.valid(config.groups())) {
-            candidates.add(new Candidate(
-                    client, Keys.of(config.prefix().strip() + group + "/"), framework, ttl, key -> {
-                        Map<String, Object> properties = Map.of(
-                                Condition.CONDITION_ID,
-                                "quoin.singleton." + group,
-                                "quoin.singleton.token",
-                                key.getCreateRevision(),
-                                "quoin.singleton.key",
-                                key.getKey().toStringUtf8());
-                        return context.registerService(
-                                        Condition.class, Condition.INSTANCE, FrameworkUtil.asDictionary(properties))
-                                ::unregister;
-                    }));
+            candidates.add(new Candidate(client, config.prefix().strip(), group, framework, ttl, key -> {
+                Map<String, Object> properties = Map.of(
+                        Condition.CONDITION_ID,
+                        "quoin.singleton." + group,
+                        "quoin.singleton.token",
+                        key.getCreateRevision(),
+                        "quoin.singleton.key",
+                        key.getKey().toStringUtf8());
+                return context.registerService(
+                        Condition.class, Condition.INSTANCE, FrameworkUtil.asDictionary(properties))::unregister;
+            }));
         }
         candidates.forEach(Candidate::start);
     }

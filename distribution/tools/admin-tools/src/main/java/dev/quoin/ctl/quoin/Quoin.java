@@ -2,6 +2,8 @@ package dev.quoin.ctl.quoin;
 
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.ctl.application.ConfigCommand;
+import dev.quoin.ctl.application.SingletonCommand;
 import dev.quoin.ctl.archive.ArchiveCommand;
 import dev.quoin.ctl.limit.LimitCommand;
 import dev.quoin.shell.commands.AdminException;
@@ -23,7 +25,13 @@ import picocli.CommandLine.ScopeType;
             "Inspects and manages the bundles and the backend of a running Quoin member.",
             "It connects to quoin.sock in the data directory: run it on the member's machine, as the member's user."
         },
-        subcommands = {UsageCommand.class, ArchiveCommand.class, LimitCommand.class},
+        subcommands = {
+            UsageCommand.class,
+            ArchiveCommand.class,
+            LimitCommand.class,
+            ConfigCommand.class,
+            SingletonCommand.class
+        },
         footer = {
             "",
             "Begin with 'quoin status' and 'quoin bundles'; see 'quoin COMMAND --help' for details.",
