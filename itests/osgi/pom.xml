@@ -229,6 +229,8 @@
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
             <dev.quoin.log.outputs>${project.build.directory}/quoin.log</dev.quoin.log.outputs>
+            <!-- Tests read this log. Unless a level is set, the first tool that runs in this JVM lowers it to errors. -->
+            <dev.quoin.log.level>info</dev.quoin.log.level>
             <quoin.memory.system>${project.build.directory}/memory/system</quoin.memory.system>
             <quoin.containers>${project.build.directory}/containers</quoin.containers>
             <quoin.kar>${quoin.home}/../quoin-${project.version}-karaf.kar</quoin.kar>

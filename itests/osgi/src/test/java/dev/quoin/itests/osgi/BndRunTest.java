@@ -2,6 +2,7 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
@@ -33,7 +34,7 @@ final class BndRunTest {
     }
 
     @Test
-    void resolvesAndLeadsItsGroup() throws Exception {
+    void resolvesLeadsItsGroupAndStopsInOrderWithItsStateKept() throws Exception {
         SystemEtcd.assumeInstalled();
         Path example = Files.createDirectories(directory.resolve("examples/bndrun"));
         Program.output(
@@ -54,6 +55,10 @@ final class BndRunTest {
                 Files.createDirectories(copy.getParent());
                 Files.writeString(copy, Files.readString(file).replace("http://127.0.0.1:2379", etcd.endpoint()));
             }
+            Path bndrun = example.resolve("singleton.bndrun");
+            Files.writeString(bndrun, Files.readString(bndrun).strip() + ", bnd.identity;id=dev.quoin.config\n");
+            Files.writeString(example.resolve("etc/dev.quoin.config.cfg"), "client.target = (quoin.role=remote)\n");
+            etcd.print("put", "/quoin/config/app", "{}");
             Program.output(java(example, "-jar", bnd, "package", "--output", "singleton.jar", "singleton.bndrun"));
             try (ZipFile jar = new ZipFile(example.resolve("singleton.jar").toFile())) {
                 assertThat(jar.stream().map(ZipEntry::getName))
@@ -66,7 +71,14 @@ final class BndRunTest {
                 run.awaitLine("leading the singleton group");
                 assertThat(Files.getLastModifiedTime(settings)).isEqualTo(written);
                 assertThat(etcd.print("get", "--prefix", "/quoin/singleton/")).contains("/quoin/singleton/jobs/");
+                Await.until(
+                        "the report",
+                        () -> etcd.print("get", "--prefix", "/quoin/config-status/")
+                                .contains("applied"));
+                run.stop();
+                assertThat(etcd.print("lease", "list")).contains("found 0 leases");
             }
+            assertThat(example.resolve("data/quoin.config")).content().contains("/quoin/config/app=");
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.TcpRelay;
+import dev.quoin.itests.support.Tools;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -94,6 +95,12 @@ final class ClusterApplicationTest {
             application.await("a", UP);
             try (QuoinContainer b = candidate("b", etcd.endpoint())) {
                 Await.until("two candidates", () -> candidates().size() == 2);
+                String own = " +" + ProcessHandle.current().pid() + "@.*\n";
+                Await.until(
+                        "their names",
+                        () -> Tools.quoin("singleton", "list", "--endpoints=" + etcd.endpoint())
+                                .text()
+                                .matches("GROUP.*\njobs +leader" + own + "jobs +candidate" + own));
                 relay.hang();
                 application.await("b", UP);
                 relay.restore();
@@ -121,6 +128,28 @@ final class ClusterApplicationTest {
     }
 
     @Test
+    @Tag("long")
+    void aLeaderOutlastsEachMemberHangingAfterTheOthersWereDown() throws Exception {
+        try (TcpRelay x = new TcpRelay(etcd.clientPort());
+                TcpRelay y = new TcpRelay(etcd.clientPort());
+                QuoinContainer unusedA = framework(x.url() + "," + y.url(), application.singleton("a"), "singleton")
+                        .setting(SINGLETON, "groups", "jobs")
+                        .setting(SINGLETON, "client.target", REMOTE)
+                        .start()) {
+            application.await("a", UP);
+            for (List<TcpRelay> order : List.of(List.of(x, y), List.of(y, x))) {
+                order.get(1).cut();
+                order.get(1).restore();
+                order.get(0).hang();
+                // A whole TTL, to see that nothing happens.
+                Thread.sleep(10_000);
+                order.get(0).restore();
+            }
+            assertThat(application.journal()).hasSize(1);
+        }
+    }
+
+    @Test
     void configurationsReachBothFrameworksAndOutlastAnOutage() throws Exception {
         etcd.print("put", KEY, "{\"value\": 1}");
         try (TcpRelay relay = new TcpRelay(etcd.clientPort());
@@ -138,6 +167,11 @@ final class ClusterApplicationTest {
                 application.await("b", "up 1", "down", "up 1", "down", "up 2");
             }
             etcd.print("put", KEY, "{\"value:Integer\": \"invalid\"}");
+            Await.until(
+                    "the refusal",
+                    () -> Tools.quoin("config", "status", "--endpoints=" + etcd.endpoint())
+                            .text()
+                            .matches("(?s).*\napp +\\d+ +\\S+ +\\d+ +refused: the property \"value:Integer\".*"));
             assertThatThrownBy(() -> rollBack(1)).hasMessageContaining(": no such key at that revision");
             rollBack(2);
             application.await("a", "up 1", "down", "up 2", "down", "up 1");
