@@ -56,7 +56,8 @@ final class RotationFlags {
                     return config;
                 }
             }
-        } catch (YAMLException e) {
+        } catch (YAMLException | IllegalArgumentException | ClassCastException e) {
+            // SnakeYAML throws the last two for a broken escape, and for a value that does not fit its tag.
             problem += ": " + String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
         }
         throw new Refusal(Form.VERIFY, "improperly formatted log rotation config: " + problem);

@@ -61,7 +61,7 @@ public final class ConfigurationFiles {
         return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
     }
 
-    private static Map<String, Object> read(Path file) throws Refusal {
+    static Map<String, Object> read(Path file) throws Refusal {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(text(file)));
