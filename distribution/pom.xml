@@ -10,7 +10,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>distribution</artifactId>
-  <description>The launcher, and the archive of everything</description>
+  <description>The launcher, and the tarball of everything</description>
 
   <properties>
     <!-- What goes into system/; a distribution of one's own names fewer. -->
@@ -443,7 +443,7 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
-            <id>archive</id>
+            <id>tarball</id>
             <phase>package</phase>
             <goals>
               <goal>single</goal>
@@ -453,7 +453,7 @@
               <appendAssemblyId>false</appendAssemblyId>
               <tarLongFileMode>posix</tarLongFileMode>
               <descriptors>
-                <descriptor>src/main/assembly/archive.xml</descriptor>
+                <descriptor>src/main/assembly/tarball.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>
@@ -465,6 +465,26 @@
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.5.0</version>
         <executions>
+          <execution>
+            <id>bundle-lists</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.quoin.launcher.packaging.BundleLists</argument>
+                <argument>${project.build.directory}/quoin</argument>
+                <argument>all=${quoin.features},${quoin.optional.features}</argument>
+                <argument>etcdctl=runtime,-scr</argument>
+                <!-- A point-in-time restore applies the log with a member's code. -->
+                <argument>operator=server,auth,storage-xodus,storage-mvstore,storage-memory,-scr</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>share-classes</id>
             <phase>pre-integration-test</phase>

@@ -179,24 +179,30 @@ start_java() {
   exec "$@"
 }
 
+# add_bundles NAME: adds to $path the installed bundles of lib/NAME.bundles, which the build writes from the features.
+add_bundles() {
+  while read -r bundle; do
+    for jar in "$home/$bundle"/*/*.jar; do
+      [ ! -e "$jar" ] || path=$path:$jar
+    done
+  done <"$home/lib/$1.bundles"
+}
+
 # run_tool CLASS [ARGUMENT...]: starts a class of ctl.jar, with the bundles as plain jars.
 run_tool() {
   tool_options
   path=$home/lib/launcher.jar:$home/lib/ctl.jar:$home/lib/shell.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar
   path=$path:$home/lib/client.jar:$home/lib/archiver.jar
-  for jar in "$home"/system/dev/quoin/*/*/*.jar "$home"/system/io/netty/*/*/*.jar \
-    "$home"/system/com/google/*/*/*/*.jar "$home"/system/com/google/code/*/*/*/*.jar \
-    "$home"/system/com/h2database/*/*/*.jar; do
-    path=$path:$jar
-  done
+  add_bundles all
   # Last, all other bundles: a third party's storage engine and its libraries.
-  others=$(cd "$home/system" && find -L . -name '*.jar' ! -path './dev/quoin/*' ! -path './io/netty/*')
+  others=$(cd "$home/system" && find -L . -name '*.jar')
   # Split at newlines. A here-document would need a temporary file in some shells.
   separators=$IFS
   IFS='
 '
   for jar in $others; do
-    path=$path:$home/system/${jar#./}
+    jar=$home/system/${jar#./}
+    case $path: in *":$jar:"*) ;; *) path=$path:$jar ;; esac
   done
   IFS=$separators
   # Only "quoin archive" needs the SDKs of the object stores and Tink; any other command would search them for services.

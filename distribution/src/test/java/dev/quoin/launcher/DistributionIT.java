@@ -74,7 +74,7 @@ class DistributionIT {
 
     /** The build has run {@code bin/share-classes}. */
     @Test
-    void takesTheClassesOfBundlesFromTheArchive() throws Exception {
+    void takesTheClassesOfBundlesFromTheClassCache() throws Exception {
         Path classes = directory.resolve("classes");
         Process etcd = start(
                 "https://127.0.0.1:" + Ports.free(),
@@ -112,11 +112,11 @@ class DistributionIT {
     }
 
     /**
-     * One start in the least favourable setting: by a link to an archive unpacked under a name with a space, under the C locale, with
+     * One start in the least favourable setting: by a link to a tarball unpacked under a name with a space, under the C locale, with
      * no temporary directory but the data directory, and as a script's background job, whose parent ignores SIGINT.
      */
     @Test
-    void theArchiveServesTellsTheServiceManagerAndStopsWithStatusZero() throws Exception {
+    void theTarballServesTellsTheServiceManagerAndStopsWithStatusZero() throws Exception {
         Path link = Files.createSymbolicLink(
                 directory.resolve("etcd"), unpack("my programs").resolve("bin/etcd"));
         // The name comes from the shell, so that its bytes do not depend on this JVM's locale.
@@ -157,10 +157,10 @@ class DistributionIT {
     private Path unpack(String name) throws IOException {
         Path place = Files.createDirectories(directory.resolve(name));
         try (Stream<Path> files = Files.list(HOME.getParent())) {
-            Path archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
+            Path tarball = files.filter(file -> file.toString().endsWith(".tar.gz"))
                     .findFirst()
                     .orElseThrow();
-            Program.output("tar", "-xzf", archive, "--strip-components=1", "-C", place);
+            Program.output("tar", "-xzf", tarball, "--strip-components=1", "-C", place);
         }
         return place;
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class RotationFlagsFuzzTest {
     private static final FlagTable TABLE = FlagTable.load();
     private static final byte[] VALID =
-            "{\"maxsize\": 2, \"MaxAge\":\t3, \"maxbackups\": 4, \"localtime\": false, \"compress\": true, \"\\u00e9\": [1.5]}".getBytes(UTF_8);
+            "{\"maxsize\": 2, \"MaxAge\":\t3, \"maxbackups\": 4, \"localtime\": false, \"compress\": true, \"\\u00e9\": [1.5]}"
+                    .getBytes(UTF_8);
 
     @Seeded(regressions = 2)
     void aDamagedConfigurationIsReadOrRefused(long seed) throws Exception {

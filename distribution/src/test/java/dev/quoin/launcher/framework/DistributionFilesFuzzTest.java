@@ -43,7 +43,10 @@ final class DistributionFilesFuzzTest {
             assertThat(ConfigurationFiles.read(Files.write(file, valid)))
                     .containsOnly(entry("name", "mé"), entry("list", "a,b"));
             for (int round = 0; round < ROUNDS; round++) {
-                Fuzz.accepts(Fuzz.mutate(random, valid), Refusal.class, input -> ConfigurationFiles.read(Files.write(file, input)));
+                Fuzz.accepts(
+                        Fuzz.mutate(random, valid),
+                        Refusal.class,
+                        input -> ConfigurationFiles.read(Files.write(file, input)));
             }
         }
     }

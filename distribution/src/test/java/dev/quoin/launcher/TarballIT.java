@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a user finds in the unpacked archive, beside the programs. */
-final class ArchiveIT {
+/** What a user finds in the unpacked tarball, beside the programs. */
+final class TarballIT {
     private static final String VERSION = System.getProperty("quoin.version");
     private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\((?!\\w+:|#)([^)#\\s]+)[^)]*\\)");
 
@@ -24,13 +24,13 @@ final class ArchiveIT {
 
     @BeforeAll
     static void unpack() throws IOException, InterruptedException {
-        String archive = "target/quoin-" + VERSION + ".tar.gz";
-        Process tar = new ProcessBuilder("tar", "xzf", archive, "--strip-components=1", "-C", home.toString()).start();
+        String tarball = "target/quoin-" + VERSION + ".tar.gz";
+        Process tar = new ProcessBuilder("tar", "xzf", tarball, "--strip-components=1", "-C", home.toString()).start();
         assertThat(tar.waitFor()).isZero();
     }
 
     @Test
-    void everyRelativeLinkLeadsToAFileInTheArchive() throws IOException {
+    void everyRelativeLinkLeadsToAFileInTheTarball() throws IOException {
         List<Path> targets = new ArrayList<>();
         try (Stream<Path> files = Files.walk(home)) {
             for (Path page :

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the scripts use and make a class cache. The JVM is a mock; {@link DistributionIT} has the real one. */
-class ClassArchiveIT {
+class ClassCacheIT {
     private static final Path BUILT = Path.of(System.getProperty("quoin.home"));
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String BUNDLE = "system/dev/quoin/server/1/server-1.jar";
 
-    /** A member prints its options and lives until its input ends. A training run is counted, and writes its archive. */
+    /** A member prints its options and lives until its input ends. A training run is counted, and writes its class cache. */
     private static final String MOCK_JAVA = """
             #!/bin/sh
             case "$*" in
@@ -66,13 +66,13 @@ class ClassArchiveIT {
     }
 
     @Test
-    void concurrentFirstStartsMakeOneArchiveForLaterStarts() throws Exception {
+    void concurrentFirstStartsMakeOneCacheForLaterStarts() throws Exception {
         List<Process> members = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             members.add(start(etcd, Map.of("QUOIN_SHARE_CLASSES", "auto")));
         }
         Path log = home.resolve("shared/share-classes.log");
-        Await.that("the archive")
+        Await.that("the class cache")
                 .atMost(PATIENCE)
                 .until(() -> Files.exists(log) && Files.readString(log).contains("wrote "));
         for (Process member : members) {
@@ -113,7 +113,7 @@ class ClassArchiveIT {
     }
 
     @Test
-    void anArchiveBelongsToOneJvmAndOneSetOfJars() throws Exception {
+    void aCacheBelongsToOneJvmAndOneSetOfJars() throws Exception {
         share(Map.of());
         share(Map.of(), "--if-missing");
         assertThat(trainings()).hasSize(1);
@@ -145,7 +145,7 @@ class ClassArchiveIT {
     }
 
     @Test
-    void anArchiveThatAnotherUserCanChangeIsNotLoaded() throws Exception {
+    void aCacheThatAnotherUserCanChangeIsNotLoaded() throws Exception {
         Files.copy(BUILT.resolve("bin/etcdctl"), home.resolve("bin/etcdctl"), StandardCopyOption.REPLACE_EXISTING);
         Files.setLastModifiedTime(Files.createFile(home.resolve("lib/etcdctl.jar")), FileTime.fromMillis(0));
         mode(home.resolve("lib"), "755");
@@ -157,8 +157,8 @@ class ClassArchiveIT {
         try (Stream<Path> tree = Files.walk(cache)) {
             paths = tree.toList();
         }
-        List<Path> archives = paths.stream().filter(Files::isRegularFile).toList();
-        for (List<Path> changed : List.of(List.of(cache), List.of(cache.resolve("quoin")), archives)) {
+        List<Path> caches = paths.stream().filter(Files::isRegularFile).toList();
+        for (List<Path> changed : List.of(List.of(cache), List.of(cache.resolve("quoin")), caches)) {
             for (String open : List.of("757", "775")) {
                 mode(changed, open);
                 assertLoaded(false);
@@ -178,7 +178,7 @@ class ClassArchiveIT {
     }
 
     @Test
-    void aGroupThatCanChangeTheJarsMayChangeTheArchive() throws Exception {
+    void aGroupThatCanChangeTheJarsMayChangeTheCache() throws Exception {
         share(Map.of());
         mode(home.resolve("lib"), "755");
         mode(home.resolve("shared"), "775");
