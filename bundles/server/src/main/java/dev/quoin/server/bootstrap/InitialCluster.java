@@ -75,7 +75,7 @@ public record InitialCluster(long memberId, long clusterId, List<ClusterMember> 
     }
 
     /** The log's metadata record, with every field written. */
-    public static byte[] metadata(long memberId, long clusterId) {
+    static byte[] metadata(long memberId, long clusterId) {
         return Metadata.newBuilder()
                 .setNodeID(memberId)
                 .setClusterID(clusterId)

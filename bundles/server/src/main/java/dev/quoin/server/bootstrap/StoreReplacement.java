@@ -178,7 +178,7 @@ final class StoreReplacement {
                     };
             throw new BootException(damage.getMessage() + help, damage);
         }
-        Path aside = fetched ? directory.refusedDatabase() : Path.of(plan.file() + ".broken");
+        Path aside = Path.of(plan.file() + (fetched ? ".refused" : ".broken"));
         LOG.atError().setCause(damage).addKeyValue("path", aside).log("a database cannot be used, and is set aside");
         rename(plan.file(), aside);
     }

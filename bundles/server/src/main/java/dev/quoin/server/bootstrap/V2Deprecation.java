@@ -59,8 +59,7 @@ public final class V2Deprecation {
         return copy;
     }
 
-    /** Whether the tree has keys, users or roles. */
-    public static boolean holdsData(V2Store tree) {
+    private static boolean holdsData(V2Store tree) {
         return Stream.of("/1", "/2/users", "/2/roles").anyMatch(directory -> hasChildren(tree, directory));
     }
 

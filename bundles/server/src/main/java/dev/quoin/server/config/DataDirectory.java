@@ -44,11 +44,6 @@ public record DataDirectory(Path root, Path wal, Path snap) {
         return snap.resolve("rebuild.db");
     }
 
-    /** The name that a {@link #fetchedDatabase} gets if the member cannot use it. */
-    public Path refusedDatabase() {
-        return snap.resolve("rebuild.db.refused");
-    }
-
     /** The directory of the backend, on any engine. */
     public Path backend() {
         return snap.resolve("backend");
@@ -62,10 +57,5 @@ public record DataDirectory(Path root, Path wal, Path snap) {
     /** The checkpoint taken at an index. */
     public Path checkpoint(long index) {
         return snap.resolve(String.format("%016x.checkpoint", index));
-    }
-
-    /** Whether a file has the name of a {@link #checkpoint}. */
-    public static boolean isCheckpoint(String name) {
-        return name.matches("[0-9a-f]{16}\\.checkpoint");
     }
 }

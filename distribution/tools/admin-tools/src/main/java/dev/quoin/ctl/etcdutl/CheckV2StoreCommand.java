@@ -2,15 +2,17 @@ package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.snapshot.StoredSnapshot;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.rpc.etcdserverpb.Request;
-import dev.quoin.server.bootstrap.V2Deprecation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,8 +31,7 @@ final class CheckV2StoreCommand extends OfflineCommand {
         Optional<StoredSnapshot> snapshot = member.snapshots()
                 .newestStored(member.snapDirectory(), member.logs().marks(member.walDirectory()));
         boolean inTree = snapshot.isPresent()
-                && V2Deprecation.holdsData(
-                        member.v2Stores().recover(snapshot.get().data()));
+                && hasData(member.v2Stores().recover(snapshot.get().data()));
         boolean inLog = false;
         try (WriteAheadLog log = member.logs().open(member.walDirectory(), StoppedMember.mark(snapshot))) {
             for (Entry entry : log.takeContent().entries()) {
@@ -50,5 +51,15 @@ final class CheckV2StoreCommand extends OfflineCommand {
     private static boolean isMetadata(Request request) {
         return request.getMethod().equals("PUT")
                 && request.getPath().matches("/0/(version|members/[0-9a-fA-F]{1,16}/attributes)");
+    }
+
+    private static boolean hasData(V2Store tree) {
+        return Stream.of("/1", "/2/users", "/2/roles").anyMatch(directory -> {
+            try {
+                return !tree.get(directory, false, false).node().nodes().isEmpty();
+            } catch (V2Exception missing) {
+                return false;
+            }
+        });
     }
 }

@@ -4,10 +4,8 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.bootstrap.StoragePlan;
-import dev.quoin.server.bootstrap.StoragePlanner;
-import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +20,11 @@ final class Databases {
     private Databases() {}
 
     static boolean isQuoin(OfflineMember member) {
-        return member.disk().exists(marker(member));
+        return member.disk().exists(member.backendDirectory().resolve("active"));
     }
 
-    /** The file that names the backend's engine. */
-    static Path marker(OfflineMember member) {
-        return member.files().backend().resolve("active");
+    static Path etcdFile(OfflineMember member) {
+        return member.dataDirectory().resolve(IN_DATA_DIRECTORY);
     }
 
     /**
@@ -40,19 +37,20 @@ final class Databases {
         OfflineMember member =
                 OfflineMember.at(directory ? path : absolute.resolve("../../..").normalize(), null);
         if (!(directory || absolute.endsWith(IN_DATA_DIRECTORY)) || !isQuoin(member)) {
-            Path file = directory ? member.files().etcdDatabase() : path;
-            return DataDirectory.isCheckpoint(file.getFileName().toString())
+            Path file = directory ? etcdFile(member) : path;
+            return StoredState.isCheckpoint(file.getFileName().toString())
                     ? StoredState.ofCheckpoint(member.images(), file)
                     : new StoredState(member.images().read(file), null);
         }
-        StoragePlan plan = StoredState.plan(member, false);
+        CurrentCopy plan = StoredState.plan(member, false);
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
-        if (plan.source() == StoragePlan.Source.LOG) {
+        Path checkpoint = plan.checkpoint();
+        if (plan.store() == null && checkpoint == null) {
             throw new CommandException("the backend is in memory and has no checkpoint" + advice);
         }
-        if (plan.source() == StoragePlan.Source.CHECKPOINT) {
+        if (checkpoint != null) {
             warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, "
-                    + plan.file().getFileName() + advice);
+                    + checkpoint.getFileName() + advice);
         }
         return StoredState.of(member, plan);
     }
@@ -60,7 +58,7 @@ final class Databases {
     /** Reads a file back before it replaces the data that it was written from. */
     static void verify(OfflineMember member, Path file, BackendSnapshot source) throws IOException {
         try (BackendSnapshot written = member.images().readVerified(file)) {
-            if (!StoragePlanner.samePairs(source, written)) {
+            if (!CurrentCopy.same(source, written)) {
                 throw new IOException(file + " differs from what was written; nothing was changed. Check the disk");
             }
         }
@@ -85,7 +83,7 @@ final class Databases {
         disk.delete(part);
         try {
             edited.write(
-                    member, part, DataDirectory.isCheckpoint(file.getFileName().toString()), progress);
+                    member, part, StoredState.isCheckpoint(file.getFileName().toString()), progress);
             verify(member, part, edited);
             disk.rename(part, file);
         } finally {

@@ -53,7 +53,7 @@ final class DefragCommand extends OfflineCommand {
     }
 
     private static void rewriteFile(OfflineMember member, Progress progress) throws IOException, CommandException {
-        Path file = member.files().etcdDatabase();
+        Path file = Databases.etcdFile(member);
         if (!member.disk().exists(file)) {
             throw new NoSuchFileException(file.toString());
         }

@@ -75,11 +75,11 @@ final class EditedDatabase implements BackendSnapshot {
     }
 
     /**
-     * Writes and syncs a new bbolt file, and returns the size of the database.
+     * Writes and syncs a new bbolt file.
      *
      * @param checkpoint whether it is one, and so ends with its SHA-256
      */
-    long write(OfflineMember member, Path file, boolean checkpoint, Progress progress) throws IOException {
+    void write(OfflineMember member, Path file, boolean checkpoint, Progress progress) throws IOException {
         progress.step("Reading the database", 0);
         DatabaseImage image = member.images().prepare(this);
         try (DiskFile target = member.disk().create(file)) {
@@ -93,7 +93,6 @@ final class EditedDatabase implements BackendSnapshot {
             }
             target.sync();
         }
-        return image.size();
     }
 
     private NavigableMap<byte[], Optional<byte[]>> changes(Bucket bucket) {

@@ -9,8 +9,8 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.bootstrap.StoragePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class StoppedMember implements AutoCloseable {
     private final OfflineMember member;
     private final Optional<StoredSnapshot> snapshot;
     private final WriteAheadLog log;
-    private StoredState state;
+    private final StoredState state;
 
     private StoppedMember(
             OfflineMember member, Optional<StoredSnapshot> snapshot, WriteAheadLog log, StoredState state) {
@@ -37,15 +37,14 @@ final class StoppedMember implements AutoCloseable {
         Optional<StoredSnapshot> start;
         StoredState state;
         if (Databases.isQuoin(member)) {
-            StoragePlan plan = StoredState.plan(member, true);
+            CurrentCopy plan = StoredState.plan(member, true);
             start = plan.start();
             state = StoredState.of(member, plan);
         } else {
-            start = member.planner().newestSnapshot();
+            start = member.newestSnapshot();
             // etcd 2 has no database, and write-back writes none where the WAL is complete.
-            boolean none = !member.disk().exists(member.files().etcdDatabase());
-            state = new StoredState(
-                    none ? null : member.images().read(member.files().etcdDatabase()), null);
+            boolean none = !member.disk().exists(Databases.etcdFile(member));
+            state = new StoredState(none ? null : member.images().read(Databases.etcdFile(member)), null);
         }
         try {
             return new StoppedMember(member, start, member.logs().open(member.walDirectory(), mark(start)), state);
@@ -101,7 +100,7 @@ final class StoppedMember implements AutoCloseable {
             txn.end();
             store.commit(Durability.SYNCED);
         } else if (!isQuoin()) {
-            Databases.replace(member, member.files().etcdDatabase(), state.database(), edited, progress);
+            Databases.replace(member, Databases.etcdFile(member), state.database(), edited, progress);
         } else {
             writeCheckpoint(edited, progress);
         }
@@ -116,7 +115,7 @@ final class StoppedMember implements AutoCloseable {
     }
 
     private void writeCheckpoint(EditedDatabase edited, Progress progress) throws IOException, CommandException {
-        Path checkpoint = member.files().checkpoint(mark(snapshot).index());
+        Path checkpoint = member.checkpoint(mark(snapshot).index());
         Databases.replace(member, checkpoint, state.database(), edited, progress);
     }
 
@@ -124,17 +123,10 @@ final class StoppedMember implements AutoCloseable {
         return Databases.isQuoin(member);
     }
 
-    /** Closes the database, and keeps the WAL locked. */
-    void closeDatabase() throws IOException {
-        StoredState open = state;
-        state = StoredState.NONE;
-        open.close();
-    }
-
     @Override
     public void close() throws IOException {
         try (log) {
-            closeDatabase();
+            state.close();
         }
     }
 }

@@ -2,15 +2,18 @@ package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.raft.LogPosition;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.snapshot.DatabaseImage;
+import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.StoredSnapshot;
+import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.apply.ConsistentIndex;
-import dev.quoin.server.config.DataDirectory;
-import dev.quoin.server.config.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,23 +30,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteBack {
 
+    private static final String DATABASE = "db";
     private static final String UNFINISHED = "db.written-back";
     private static final String SET_ASIDE = ".set-aside";
+    private static final String BACKEND = "backend";
+    private static final String MARKER = "active";
 
     private static final ClusterVersion WITHOUT_V2 = new ClusterVersion(3, 7);
 
     private final Disk disk;
     private final OfflineMember member;
+    private final WriteAheadLogs logs;
+    private final DatabaseImages images;
+    private final V2Stores trees;
     private final Path snap;
-    private final Path etcdDatabase;
+    private final Path wal;
     private final @Nullable ClusterVersion target;
 
     /** @param target the etcd that will use the directory, or null for one of the cluster version */
     WriteBack(OfflineMember member, @Nullable ClusterVersion target) {
         this.member = member;
         this.disk = member.disk();
+        this.logs = member.logs();
+        this.images = member.images();
+        this.trees = member.v2Stores();
         this.snap = member.snapDirectory();
-        this.etcdDatabase = member.files().etcdDatabase();
+        this.wal = member.walDirectory();
         this.target = target;
     }
 
@@ -51,31 +63,43 @@ final class WriteBack {
     String run() throws IOException, CommandException {
         StoppedMember.requireLog(member);
         StoppedMember.requireStopped(member);
-        MemberState state = member.stateFile().read();
+        String fence = member.fence();
         if (!Databases.isQuoin(member)) {
             return finishEarlierRun();
         }
-        if (!state.lostEntries().equals(LogPosition.START)) {
+        if (member.hasLostEntries()) {
             throw new CommandException("this member has lost acknowledged entries, and etcd would vote without"
                     + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
                     + " and try again");
         }
-        try (StoppedMember stopped = StoppedMember.open(member)) {
-            String done = writeBack(stopped.database(), stopped.snapshot(), stopped.takeLog());
-            stopped.closeDatabase();
+        CurrentCopy plan = StoredState.plan(member, true);
+        StoredState state = StoredState.of(member, plan);
+        WriteAheadLog log;
+        try {
+            log = logs.open(wal, StoppedMember.mark(plan.start()));
+        } catch (IOException | RuntimeException e) {
+            try (state) {
+                throw e;
+            }
+        }
+        try (log) {
+            String done;
+            try (state) {
+                done = writeBack(state, plan.start(), log.takeContent());
+            }
             // Without the marker the directory is etcd's: a run that ends here is finished by the next one.
-            disk.delete(Databases.marker(member));
-            disk.syncDirectory(member.files().backend());
+            disk.delete(snap.resolve(BACKEND).resolve(MARKER));
+            disk.syncDirectory(snap.resolve(BACKEND));
             removeLeftovers();
-            return state.fence().isEmpty()
+            return fence.isEmpty()
                     ? done
-                    : done + " Warning: this member is fenced (" + state.fence() + "), and etcd will serve its data.";
+                    : done + " Warning: this member is fenced (" + fence + "), and etcd will serve its data.";
         }
     }
 
-    private String writeBack(@Nullable BackendSnapshot database, Optional<StoredSnapshot> start, LogContent content)
+    private String writeBack(StoredState state, Optional<StoredSnapshot> start, LogContent content)
             throws IOException, CommandException {
-        ClusterVersion version = version(database, start, content);
+        ClusterVersion version = version(state, start, content);
         if (target != null && target.compareTo(version) < 0) {
             throw new CommandException("the cluster version is " + version + ", which etcd " + target
                     + " does not support; nothing was changed");
@@ -85,42 +109,47 @@ final class WriteBack {
             throw new CommandException("the WAL holds v2 entries, which etcd 3.7 cannot read; nothing was changed."
                     + " Run the cluster at --compatibility-level=3.6 or higher first");
         }
-        long bytes = writeDatabase(database, start);
+        long bytes = writeDatabase(state, start);
         String then = ". Start etcd " + (target == null ? version : target) + " on this directory.";
-        return database == null
+        return bytes == 0
                 ? "No database is needed: etcd rebuilds it from the WAL" + then
-                : "Wrote " + etcdDatabase + ", " + bytes + " bytes, applied up to index "
-                        + ConsistentIndex.read(database) + then;
+                : "Wrote " + snap.resolve(DATABASE) + ", " + bytes + " bytes, applied up to index " + state.index()
+                        + then;
     }
 
-    private ClusterVersion version(
-            @Nullable BackendSnapshot database, Optional<StoredSnapshot> start, LogContent content)
+    private ClusterVersion version(StoredState state, Optional<StoredSnapshot> start, LogContent content)
             throws IOException, CommandException {
         HighestVersion highest = new HighestVersion();
         if (start.isPresent()) {
-            highest.of(member.v2Stores().recover(start.get().data()));
+            highest.of(trees.recover(start.get().data()));
         }
-        if (database != null) {
-            highest.of(database);
+        if (state.database() != null) {
+            highest.of(state.database());
         }
         highest.of(content.entries());
         return highest.get();
     }
 
-    private long writeDatabase(@Nullable BackendSnapshot database, Optional<StoredSnapshot> start) throws IOException {
+    private long writeDatabase(StoredState state, Optional<StoredSnapshot> start) throws IOException {
+        BackendSnapshot database = state.database();
         Path unfinished = snap.resolve(UNFINISHED);
         long size = 0;
         disk.delete(unfinished);
         if (database != null) {
-            size = new EditedDatabase(database).write(member, unfinished, false, Progress.hidden());
+            DatabaseImage image = images.prepare(database);
+            size = image.size();
+            try (DiskFile file = disk.create(unfinished)) {
+                image.writeTo(file.appender(), written -> {});
+                file.sync();
+            }
             Databases.verify(member, unfinished, database);
         }
         setAsideSnapshotsAfter(start.map(StoredSnapshot::index).orElse(0L));
         setAsideOtherDatabase(unfinished);
         if (database == null) {
-            disk.delete(etcdDatabase);
+            disk.delete(snap.resolve(DATABASE));
         } else {
-            disk.rename(unfinished, etcdDatabase);
+            disk.rename(unfinished, snap.resolve(DATABASE));
         }
         disk.syncDirectory(snap);
         return size;
@@ -128,9 +157,11 @@ final class WriteBack {
 
     /** An etcd that ran here may have stored what no entry of the WAL holds. */
     private void setAsideOtherDatabase(Path replacement) throws IOException {
-        if (member.files().hasEtcdDatabase(disk)
-                && (!disk.exists(replacement) || Files.mismatch(etcdDatabase, replacement) >= 0)) {
-            disk.rename(etcdDatabase, Path.of(etcdDatabase + SET_ASIDE));
+        Path old = snap.resolve(DATABASE);
+        if (disk.exists(old)
+                && Files.size(old) > 0
+                && (!disk.exists(replacement) || Files.mismatch(old, replacement) >= 0)) {
+            disk.rename(old, snap.resolve(DATABASE + SET_ASIDE));
         }
     }
 
@@ -146,9 +177,8 @@ final class WriteBack {
 
     private String finishEarlierRun() throws IOException, CommandException {
         // An earlier run wrote no database only if there was no checkpoint, which may hold what no entry does.
-        if (!disk.exists(etcdDatabase)
-                && (disk.exists(member.files().checkpoint(0))
-                        || !SnapshotMark.wholeHistory(member.logs().marks(member.walDirectory())))) {
+        if (!disk.exists(snap.resolve(DATABASE))
+                && (disk.exists(member.checkpoint(0)) || !SnapshotMark.wholeHistory(logs.marks(wal)))) {
             throw new CommandException("found neither a Quoin backend nor an etcd database in " + snap
                     + ": start the member once to rebuild its backend");
         }
@@ -157,10 +187,10 @@ final class WriteBack {
     }
 
     private void removeLeftovers() throws IOException {
-        disk.delete(member.files().backend());
-        member.stateFile().delete();
+        disk.delete(snap.resolve(BACKEND));
+        member.deleteState();
         for (String name : disk.list(snap)) {
-            if (DataDirectory.isCheckpoint(name.replaceFirst("\\.tmp$", "")) || name.equals(UNFINISHED)) {
+            if (name.matches("[0-9a-f]{16}\\.checkpoint(\\.tmp)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));
             }
         }

@@ -8,6 +8,7 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.gocompat.net.EtcdUrls;
+import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.rpc.raftpb.ConfChange;
 import dev.quoin.rpc.raftpb.ConfChangeType;
 import dev.quoin.server.bootstrap.BootException;
@@ -58,7 +59,11 @@ public final class NewCluster {
 
     /** The WAL's metadata record. */
     public byte[] metadata() {
-        return InitialCluster.metadata(cluster.memberId(), cluster.clusterId());
+        return Metadata.newBuilder()
+                .setNodeID(cluster.memberId())
+                .setClusterID(cluster.clusterId())
+                .build()
+                .toByteArray();
     }
 
     public ConfState confState() {

@@ -6,8 +6,10 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -44,12 +46,14 @@ public final class OfflineMember {
 
     private final Disk disk;
     private final Clock clock = new SystemClock();
-    private final DataDirectory files;
+    private final Path dataDirectory;
+    private final Path walDirectory;
 
     /** @param walDirectory null for {@code member/wal} in the data directory */
     public OfflineMember(Disk disk, Path dataDirectory, @Nullable Path walDirectory) {
         this.disk = disk;
-        this.files = DataDirectory.of(dataDirectory, walDirectory == null ? "" : walDirectory.toString());
+        this.dataDirectory = dataDirectory;
+        this.walDirectory = walDirectory == null ? memberDirectory().resolve("wal") : walDirectory;
     }
 
     /** A directory on this machine's file system. */
@@ -57,29 +61,28 @@ public final class OfflineMember {
         return new OfflineMember(new LocalDisk(), dataDirectory, walDirectory);
     }
 
-    /** The names that the member gives its files. */
-    public DataDirectory files() {
-        return files;
-    }
-
     public Path dataDirectory() {
-        return files.root();
+        return dataDirectory;
     }
 
     public Path memberDirectory() {
-        return files.root().resolve(DataDirectory.MEMBER);
+        return dataDirectory.resolve("member");
     }
 
     public Path snapDirectory() {
-        return files.snap();
+        return memberDirectory().resolve("snap");
     }
 
     public Path walDirectory() {
-        return files.wal();
+        return walDirectory;
     }
 
     public Disk disk() {
         return disk;
+    }
+
+    public Clock clock() {
+        return clock;
     }
 
     /** WAL segments. */
@@ -107,29 +110,66 @@ public final class OfflineMember {
         V2Operations.replay(tree, entries, stateFile().read().earlierReleaseUntil());
     }
 
+    public Path checkpoint(long index) {
+        return files().checkpoint(index);
+    }
+
+    /** Where {@code etcdutl rebuild} leaves another member's database. */
+    public Path fetchedDatabase() {
+        return files().fetchedDatabase();
+    }
+
+    public Path backendDirectory() {
+        return files().backend();
+    }
+
+    private DataDirectory files() {
+        return new DataDirectory(dataDirectory, walDirectory, snapDirectory());
+    }
+
+    /** Why the member is fenced; empty if it is not. Refuses the directory of a newer release. */
+    public String fence() throws IOException {
+        return stateFile().read().fence();
+    }
+
+    /** Whether the WAL lacks entries that the member has acknowledged. */
+    public boolean hasLostEntries() throws IOException {
+        return !stateFile().read().lostEntries().equals(LogPosition.START);
+    }
+
+    /** For a directory that goes back to etcd. */
+    public void deleteState() throws IOException {
+        stateFile().delete();
+    }
+
+    /** The newest snapshot that the WAL has a record of. */
+    public Optional<StoredSnapshot> newestSnapshot() throws IOException {
+        return planner().newestSnapshot();
+    }
+
     public StateFile stateFile() {
-        return new StateFile(files, disk);
+        return new StateFile(files(), disk);
     }
 
     /** Decides which copy of the data is current, as at the member's start. */
-    public StoragePlanner planner() {
-        return new StoragePlanner(files, disk, logs(), snapshots(), images(), backend());
+    StoragePlanner planner() {
+        return new StoragePlanner(files(), disk, logs(), snapshots(), images(), backend());
     }
 
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
-        return OfflineBackend.of(disk, engines(AddedEngines.loader(files.root())));
+        return OfflineBackend.of(disk, engines(AddedEngines.loader(dataDirectory)));
     }
 
     /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */
     public Optional<Metadata> identity() throws IOException {
-        return WalHeader.read(disk, files.wal());
+        return WalHeader.read(disk, walDirectory);
     }
 
     /** Whether another process holds the WAL's lock. Do not call it with the WAL open: that would release the lock. */
     public boolean running() throws IOException {
-        for (String segment : WalHeader.segments(disk, files.wal())) {
-            try (DiskFile file = disk.open(files.wal().resolve(segment))) {
+        for (String segment : WalHeader.segments(disk, walDirectory)) {
+            try (DiskFile file = disk.open(walDirectory.resolve(segment))) {
                 if (!file.tryLock()) {
                     return true;
                 }

@@ -2,6 +2,7 @@ package dev.quoin.ctl.rebuild;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DamagedImageException;
@@ -9,10 +10,10 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
-import dev.quoin.server.apply.ConsistentIndex;
-import dev.quoin.server.snapshot.ReceivedDatabases;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,8 @@ import java.util.function.Consumer;
 /** Fetches a member's database and checks it: against the sum at the end of the stream, and by reading all of it. */
 final class Download {
 
+    private static final byte[] INDEX_KEY = "consistent_index".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] FIRST = {};
     private static final long BETWEEN_LINES_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final double MIB = 1 << 20;
 
@@ -79,8 +82,17 @@ final class Download {
 
     private long check(Path file) throws IOException {
         try (BackendSnapshot image = images.read(file)) {
-            ReceivedDatabases.check(image, 0);
-            return ConsistentIndex.read(image);
+            for (Bucket bucket : Bucket.values()) {
+                if (bucket.inImages()) {
+                    try (BackendSnapshot.Cursor cursor = image.scan(bucket, FIRST, null)) {
+                        while (cursor.next()) {
+                            cursor.value();
+                        }
+                    }
+                }
+            }
+            byte[] index = image.get(Bucket.META, INDEX_KEY);
+            return index == null ? 0 : ByteBuffer.wrap(index).getLong();
         }
     }
 }

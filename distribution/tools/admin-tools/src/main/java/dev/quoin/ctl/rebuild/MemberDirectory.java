@@ -3,12 +3,15 @@ package dev.quoin.ctl.rebuild;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The directory of the member that is rebuilt, which may run meanwhile. */
 final class MemberDirectory {
 
+    private static final String REFUSED = "rebuild.db.refused";
     private static final String PART = "rebuild.db.part";
 
     private final Disk disk;
@@ -25,6 +28,27 @@ final class MemberDirectory {
         this.wal = offline.walDirectory();
     }
 
+    Path data() {
+        return data;
+    }
+
+    Path wal() {
+        return wal;
+    }
+
+    /** Whose directory it is; empty where the log is lost. */
+    Optional<Metadata> identity() throws IOException {
+        return offline.identity();
+    }
+
+    boolean running() throws IOException {
+        return offline.running();
+    }
+
+    boolean fenced() throws IOException {
+        return !offline.fence().isEmpty();
+    }
+
     /** The index that a database must have reached. */
     long newestSnapshot() throws IOException {
         return offline.snapshots()
@@ -37,24 +61,24 @@ final class MemberDirectory {
     Path part() throws IOException {
         disk.createDirectories(snap);
         disk.delete(snap.resolve(PART));
-        disk.delete(offline.files().refusedDatabase());
+        disk.delete(snap.resolve(REFUSED));
         return snap.resolve(PART);
     }
 
     /** Hands a whole database over to the member, durably. */
     void commit() throws IOException {
-        disk.rename(snap.resolve(PART), offline.files().fetchedDatabase());
+        disk.rename(snap.resolve(PART), offline.fetchedDatabase());
         disk.syncDirectory(snap);
     }
 
     /** Whether the member has not taken the database yet. */
     boolean waits() {
-        return disk.exists(offline.files().fetchedDatabase());
+        return disk.exists(offline.fetchedDatabase());
     }
 
     /** Whether the member could not use the database. */
     boolean refused() {
-        return disk.exists(offline.files().refusedDatabase());
+        return disk.exists(snap.resolve(REFUSED));
     }
 
     /** Deletes a staged database that was not installed. */
@@ -64,7 +88,7 @@ final class MemberDirectory {
 
     /** Renames the existing member directory aside, to make room for a new log. */
     Path setAside(String suffix) throws IOException {
-        Path member = offline.memberDirectory();
+        Path member = data.resolve("member");
         Path aside = data.resolve("member." + suffix);
         if (disk.exists(member)) {
             disk.rename(member, aside);

@@ -24,7 +24,6 @@ final class Rebuild {
 
     private final RebuildOptions options;
     private final Consumer<String> progress;
-    private final OfflineMember offline;
     private final MemberDirectory directory;
     private final Download download;
     private final Replacement replacement;
@@ -32,15 +31,14 @@ final class Rebuild {
     Rebuild(OfflineMember member, RebuildOptions options, Consumer<String> progress) {
         this.options = options;
         this.progress = progress;
-        this.offline = member;
         this.directory = new MemberDirectory(member);
         this.download = new Download(member.disk(), member.images(), progress);
-        this.replacement = new Replacement(options, directory, member, progress);
+        this.replacement = new Replacement(options, directory, member.logs(), progress);
     }
 
     /** Returns a summary for the user. */
     String run() throws IOException, CommandException {
-        Optional<Metadata> identity = offline.identity();
+        Optional<Metadata> identity = directory.identity();
         try (RunningCluster cluster = new RunningCluster(options, progress)) {
             if (identity.isPresent() && identity.get().getClusterID() != cluster.id()) {
                 throw new CommandException("--endpoints belong to cluster " + Long.toHexString(cluster.id())
@@ -53,13 +51,13 @@ final class Rebuild {
                         identity.isPresent()
                                 ? "member " + Long.toHexString(identity.get().getNodeID()) + " is no longer in the"
                                         + " cluster"
-                                : "no WAL found in " + offline.walDirectory() + ": the member must be replaced");
+                                : "no WAL found in " + directory.wal() + ": the member must be replaced");
                 return replacement.run(cluster);
             }
             progress.accept("member " + self.get().getName() + " ("
                     + Long.toHexString(self.get().getID())
-                    + (offline.stateFile().read().fence().isEmpty() ? ") is not fenced" : ") is fenced")
-                    + (offline.running() ? " and is running" : " and is not running"));
+                    + (directory.fenced() ? ") is fenced" : ") is not fenced")
+                    + (directory.running() ? " and is running" : " and is not running"));
             return keepingItsId(cluster, self.get());
         }
     }
@@ -73,7 +71,7 @@ final class Rebuild {
             } catch (WalException e) {
                 throw new CommandException(
                         "cannot read the WAL: " + e.getMessage() + "; start the member so that it can repair it, or"
-                                + " empty " + offline.walDirectory() + " and pass --member " + self.getName()
+                                + " empty " + directory.wal() + " and pass --member " + self.getName()
                                 + " to replace the member");
             }
             progress.accept("downloading the database of " + source.member().getName() + " from "
@@ -85,7 +83,7 @@ final class Rebuild {
                 continue;
             }
             directory.commit();
-            if (!offline.running()) {
+            if (!directory.running()) {
                 return "The database is in place. Start member " + self.getName() + " to install it and lift the"
                         + " fence.";
             }

@@ -2,13 +2,13 @@ package dev.quoin.ctl.rebuild;
 
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.ctl.rebuild.RunningCluster.Source;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
-import dev.quoin.server.bootstrap.InitialCluster;
+import dev.quoin.rpc.etcdserverpb.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Replaces a member whose log is lost: one that went on under its id could vote twice in a term, and would have forgotten what
@@ -33,18 +32,18 @@ final class Replacement {
 
     private final RebuildOptions options;
     private final MemberDirectory directory;
-    private final OfflineMember offline;
+    private final WriteAheadLogs logs;
     private final Consumer<String> progress;
 
-    Replacement(RebuildOptions options, MemberDirectory directory, OfflineMember offline, Consumer<String> progress) {
+    Replacement(RebuildOptions options, MemberDirectory directory, WriteAheadLogs logs, Consumer<String> progress) {
         this.options = options;
         this.directory = directory;
-        this.offline = offline;
+        this.logs = logs;
         this.progress = progress;
     }
 
     String run(RunningCluster cluster) throws IOException, CommandException {
-        if (offline.running()) {
+        if (directory.running()) {
             throw new CommandException("stop the member first: it must be replaced by a new one");
         }
         Member lost = lost(cluster);
@@ -80,7 +79,9 @@ final class Replacement {
 
     /** A hard state, even one without a vote, is what tells a member that restarts from one that bootstraps a cluster. */
     private void begin(long id, long cluster, long term) throws IOException {
-        try (WriteAheadLog log = offline.logs().create(offline.walDirectory(), InitialCluster.metadata(id, cluster))) {
+        Metadata metadata =
+                Metadata.newBuilder().setNodeID(id).setClusterID(cluster).build();
+        try (WriteAheadLog log = logs.create(directory.wal(), metadata.toByteArray())) {
             log.save(new HardState(term, 0, 0), List.of());
             log.sync();
         }
@@ -101,11 +102,16 @@ final class Replacement {
                         + " --initial-cluster-state=existing"));
     }
 
+    /** A change of membership. */
+    private interface Change<T> {
+        T ask();
+    }
+
     /** The cluster refuses a change while the one before it is going on, or members do not know each other long enough. */
-    private <T> T withRetries(long deadline, Supplier<T> change) throws CommandException {
+    private <T> T withRetries(long deadline, Change<T> change) throws CommandException {
         while (true) {
             try {
-                return change.get();
+                return change.ask();
             } catch (StatusRuntimeException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new CommandException("the membership change failed: " + Refusal.text(e));

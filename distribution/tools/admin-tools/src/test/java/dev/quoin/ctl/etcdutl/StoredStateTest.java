@@ -18,7 +18,7 @@ class StoredStateTest {
     @Test
     void aCheckpointThatEtcdutlWroteIsRefusedOnceAValueHasChanged() throws Exception {
         OfflineMember member = OfflineMember.at(data, null);
-        Path checkpoint = write(member, member.files().checkpoint(0));
+        Path checkpoint = write(member, member.checkpoint(0));
         try (StoredState state = StoredState.ofCheckpoint(member.images(), checkpoint)) {
             assertThat(Schema.text(state.database(), "name")).isEqualTo("a value");
         }
@@ -34,8 +34,7 @@ class StoredStateTest {
     @Test
     void etcdsDatabaseGetsNoChecksum() throws Exception {
         OfflineMember member = OfflineMember.at(data, null);
-        assertThat(Files.size(write(member, member.files().etcdDatabase())) % 4096)
-                .isZero();
+        assertThat(Files.size(write(member, Databases.etcdFile(member))) % 4096).isZero();
     }
 
     private static Path write(OfflineMember member, Path file) throws Exception {
