@@ -32,6 +32,7 @@ final class ClassesTest {
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.json",
             "dev.quoin.gocompat.net",
+            "dev.quoin.gocompat.text",
             "dev.quoin.gocompat.pem",
             "dev.quoin.gocompat.netty",
             "dev.quoin.gocompat.x509");
