@@ -278,7 +278,7 @@ class ConsoleTest {
     @Test
     void switchesTheBackend() throws Exception {
         visit("root", "Bundles");
-        browser.awaitText("main", "console", "running");
+        browser.awaitText("main", "console", "running", "Request filters", "dev.quoin.limits");
         browser.click("Switch to mvstore");
         browser.click("Switch backend");
         browser.awaitText("main", "Done.", "Switch to xodus");
