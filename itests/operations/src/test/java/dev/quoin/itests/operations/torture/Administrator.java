@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.quoin.itests.operations.torture.Waiting.persist;
 
 import com.google.protobuf.Message;
+import dev.quoin.history.Operation;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
@@ -38,6 +39,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Administrator {
     static final String READER = "reader";
+
+    /** A user with limits, who may read the writers' keys. */
+    static final String TENANT = "tenant";
 
     private final Connections connections;
     private final Session session;
@@ -78,7 +82,7 @@ final class Administrator {
     }
 
     void addUsers() {
-        for (String name : List.of("root", READER)) {
+        for (String name : List.of("root", READER, TENANT)) {
             change(
                     AuthGrpc.getUserAddMethod(),
                     AuthUserAddRequest.newBuilder()
@@ -86,21 +90,35 @@ final class Administrator {
                             .setPassword(Session.PASSWORD)
                             .build(),
                     "already exists");
-            change(
-                    AuthGrpc.getRoleAddMethod(),
-                    AuthRoleAddRequest.newBuilder().setName(name).build(),
-                    "already exists");
+            addRole(name);
             var grant = AuthUserGrantRoleRequest.newBuilder()
                     .setUser(name)
                     .setRole(name)
                     .build();
             persist("a role", () -> session.call(AuthGrpc.getUserGrantRoleMethod(), grant));
         }
+        var read = AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(TENANT)
+                .setPerm(Permission.newBuilder().setKey(copyFromUtf8("k")).setRangeEnd(copyFromUtf8("l")))
+                .build();
+        persist("a permission", () -> session.call(AuthGrpc.getRoleGrantPermissionMethod(), read));
         String root = "{\"user\":\"root\",\"password\":\"" + Session.PASSWORD + "\"}";
         persist("v2's root", () -> v2.send("PUT", "auth/users/root", root, 200, 201));
         persist(
                 "a guest role without permissions",
                 () -> v2.send("PUT", "auth/roles/guest", "{\"role\":\"guest\"}", 201, 409));
+    }
+
+    void addRole(String name) {
+        change(
+                AuthGrpc.getRoleAddMethod(),
+                AuthRoleAddRequest.newBuilder().setName(name).build(),
+                "already exists");
+    }
+
+    /** Writes a new key once, however often the request is repeated. */
+    void create(String key, String value) {
+        persist("the key " + key, () -> new V3Store(session).execute(new Operation.CompareAndSet(key, null, value)));
     }
 
     void enableAuth() {

@@ -38,7 +38,11 @@ final class Connections implements AutoCloseable {
 
     /** Over gRPC. */
     Session session(Node node, String user) {
-        return new Session(transport(Protocol.GRPC, node), user, this::authEnabled);
+        return session(Protocol.GRPC, node, user);
+    }
+
+    Session session(Protocol protocol, Node node, String user) {
+        return new Session(transport(protocol, node), user, this::authEnabled);
     }
 
     V2Http v2(Node node, String user) {
@@ -55,9 +59,7 @@ final class Connections implements AutoCloseable {
 
     /** As root. */
     Store store(Protocol protocol, Node node) {
-        return protocol == Protocol.V2
-                ? new V2Store(v2(node, "root"))
-                : new V3Store(new Session(transport(protocol, node), "root", this::authEnabled));
+        return protocol == Protocol.V2 ? new V2Store(v2(node, "root")) : new V3Store(session(protocol, node, "root"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quoin.itests.operations.torture;
 
+import dev.quoin.itests.operations.GuardBundle;
 import dev.quoin.itests.operations.torture.Fault.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +18,10 @@ final class Schedule {
             new Fault(Kind.UPDATE, 0, "dev.quoin.v3", false),
             new Fault(Kind.RESTART, Fault.LEADER, "", true),
             new Fault(Kind.UPDATE, 1, "dev.quoin.auth", false),
+            new Fault(Kind.UPDATE, 0, GuardBundle.NAME, false),
+            new Fault(Kind.UPDATE, 0, "dev.quoin.limits", false),
+            new Fault(Kind.UPDATE, 0, "dev.quoin.metrics", false),
+            new Fault(Kind.STOP, 1, GuardBundle.NAME, false),
             new Fault(Kind.SWITCH_ENGINE, 2, "", true),
             new Fault(Kind.STOP, 2, "dev.quoin.wal", false),
             new Fault(Kind.KILL_ALL, 2, "", true));
@@ -62,7 +67,9 @@ final class Schedule {
     }
 
     private Fault fault(Kind kind, String bundle) {
-        return new Fault(kind, random.nextInt(Fault.LEADER, 3), bundle, random.nextBoolean());
+        // The first member does not require its filters, so it serves without one that is stopped.
+        int first = kind == Kind.STOP && Plugins.FILTERS.contains(bundle) ? 1 : Fault.LEADER;
+        return new Fault(kind, random.nextInt(first, 3), bundle, random.nextBoolean());
     }
 
     Fault next() {

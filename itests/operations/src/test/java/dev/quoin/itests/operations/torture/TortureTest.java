@@ -44,8 +44,11 @@ final class TortureTest {
         String[] options = options(plan).toArray(String[]::new);
         try (Cluster cluster = Members.startThree(
                         directory,
-                        member -> member.flags(options)
-                                .variables(Node.environment(!member.name().equals("m1"))));
+                        member -> Plugins.install(
+                                member.flags(options)
+                                        .variables(
+                                                Node.environment(!member.name().equals("m1"))),
+                                directory));
                 Connections connections = new Connections()) {
             for (Server member : cluster.members()) {
                 Node node = new Node("m" + (nodes.size() + 1), member);
@@ -96,6 +99,7 @@ final class TortureTest {
                         .toList());
         Administrator administrator = new Administrator(connections, nodes.get(0));
         administrator.addUsers();
+        Plugins.setLimits(administrator, nodes);
         try (Workload workload = new Workload(nodes, connections, administrator, findings);
                 GoLock lock = new GoLock(administrator, findings)) {
             Injector injector = new Injector(nodes, workload, connections, directory, logs);
@@ -135,6 +139,7 @@ final class TortureTest {
                 }
             }
             workload.finish();
+            Plugins.requireNothingForbidden(administrator);
             journal.showCoverage(schedule.bundles());
             assertThat(lock.handOvers()).as("hand-overs of etcdctl lock").isPositive();
             Journal.show("successes: " + workload.successes() + ", etcdctl lock=" + lock.handOvers());

@@ -65,7 +65,11 @@ final class Workload implements AutoCloseable {
                     new Observer("member list", node, highest -> administrator.memberListVersion(root, highest)));
             versionObservers.add(
                     new Observer("auth state", node, highest -> administrator.authVersion(reader, highest)));
+            start(ForbiddenWriter.againstGuard(connections.session(Protocol.JSON, node, "root"), node));
+            start(ForbiddenWriter.againstLimit(connections.session(node, "root"), node));
+            start(new TenantWatcher(connections.session(node, Administrator.TENANT), node));
         }
+        start(new SingletonObserver(nodes, connections));
         versionObservers.forEach(this::start);
         awaitProgress();
         // They have nothing to do until authentication is enabled.
