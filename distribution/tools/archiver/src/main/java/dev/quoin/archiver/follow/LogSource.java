@@ -4,7 +4,6 @@ import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.client.Client;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
-import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -41,7 +40,7 @@ final class LogSource implements AutoCloseable {
 
     /** {@code COMPACTED} only if no member that answers has the next entry. */
     ReadLogResponse read(ReadLogRequest request) throws IOException {
-        return read(ArchiveGrpc.getReadLogMethod(), request);
+        return read(AliasingMarshaller.READ_LOG, request);
     }
 
     /** As {@link #read}, but the entries have only the IDs of their requests. */
@@ -100,7 +99,7 @@ final class LogSource implements AutoCloseable {
     }
 
     static ReadLogResponse read(Client member, ReadLogRequest request) {
-        return call(member, ArchiveGrpc.getReadLogMethod(), request);
+        return call(member, AliasingMarshaller.READ_LOG, request);
     }
 
     private static ReadLogResponse call(
