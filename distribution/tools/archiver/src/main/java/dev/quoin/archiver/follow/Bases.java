@@ -146,6 +146,7 @@ final class Bases implements AutoCloseable {
         } catch (ExecutionException e) {
             download = null;
             upload = null;
+            requested = true;
             notBefore = clock.nanos() + RETRY_NANOS;
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             problem = "cannot take a base snapshot: "

@@ -55,12 +55,13 @@ final class Hashes {
         if (call == null
                 && (newBase || Objects.requireNonNull(recorded).revision() < revision)
                 && clock.nanos() - notBefore >= 0) {
-            long began = clock.nanos();
+            // The member works in real time, also where the clock is simulated and jumps by days.
+            long began = System.nanoTime();
             asked = member;
             callBase = base.last();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES);
             call = member.call(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance(), options)
-                    .thenApply(response -> new TimedResponse(response, clock.nanos() - began));
+                    .thenApply(response -> new TimedResponse(response, System.nanoTime() - began));
         }
     }
 

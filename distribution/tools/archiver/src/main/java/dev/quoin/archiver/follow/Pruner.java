@@ -11,11 +11,15 @@ final class Pruner {
 
     private static final long INTERVAL_MILLIS_MIN = 1_000;
 
+    /** A pruning that has failed may have left a manifest that names a deleted base. */
+    private static final long RETRY_MILLIS = 5_000;
+
     private final Destination destination;
     private final Executor background;
     private final Consumer<String> log;
     private volatile boolean running;
-    private long dueAt;
+    private volatile long dueAt;
+    private volatile String problem = "";
 
     Pruner(Destination destination, Executor background, Consumer<String> log) {
         this.destination = destination;
@@ -43,8 +47,13 @@ final class Pruner {
                     log.accept("deleted " + retention.expired().size() + " expired files");
                 }
             }
+            problem = "";
         } catch (IOException e) {
-            log.accept("cannot delete expired files: " + e);
+            dueAt = Math.min(dueAt, manifest.uptime() + RETRY_MILLIS);
+            if (!problem.equals(e.toString())) {
+                problem = e.toString();
+                log.accept("cannot delete expired files: " + problem);
+            }
         } finally {
             running = false;
         }

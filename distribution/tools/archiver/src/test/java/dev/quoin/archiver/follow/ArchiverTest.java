@@ -178,6 +178,32 @@ class ArchiverTest {
     }
 
     @Test
+    void pruningThatCouldNotBeRecordedIsRepeatedSoon() throws Exception {
+        start(STORED);
+        takeBases(1);
+        simulation.store.full = true;
+        simulation.pass(Duration.ofDays(8));
+        simulation.steps(1);
+        assertThat(bases()).hasSize(1);
+        simulation.store.full = false;
+        simulation.settle();
+        simulation.assertVerifies();
+    }
+
+    @Test
+    void baseForAClockThatWentBackIsTakenAgainAfterAFailure() throws Exception {
+        start(STORED);
+        simulation.putAndSettle("pear");
+        simulation.temporaryFilesFail = true;
+        cluster.clockOffset(-DAY.toMillis());
+        simulation.steps(6);
+        assertThat(simulation.state().problem()).contains("cannot take a base snapshot");
+        simulation.temporaryFilesFail = false;
+        simulation.settle();
+        assertThat(bases()).hasSize(2);
+    }
+
+    @Test
     void nothingExpiresWhileTheClusterIsDown() throws Exception {
         start(STORED);
         takeBases(1);

@@ -47,10 +47,11 @@ class ManyFilesTest {
             assertThat(simulation.catalog().all(ArchiveFile.Kind.LOG)).hasSize(FILES);
             assertThat(simulation.restore(Target.LATEST)).isEqualTo(cluster.keys());
 
+            cluster.put("pear");
             simulation.restart();
-            simulation.steps(1);
+            simulation.settle();
             simulation.pass(Duration.ofDays(1));
-            simulation.putAndSettle("pear");
+            simulation.settle();
             simulation.pass(Duration.ofDays(8));
             simulation.settle();
 

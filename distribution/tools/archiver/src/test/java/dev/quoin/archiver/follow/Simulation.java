@@ -53,6 +53,7 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     /** The archiver's log, and the warnings of restores. */
     final List<String> messages = new ArrayList<>();
 
+    boolean temporaryFilesFail;
     long clockOffset;
     PrivateKeys keys = PrivateKeys.NONE;
 
@@ -222,6 +223,9 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     @Override
     public Path newFile() throws IOException {
         store.requireRoom();
+        if (temporaryFilesFail) {
+            throw new IOException("Read-only file system");
+        }
         return Files.createTempFile(work, null, null);
     }
 
