@@ -48,6 +48,9 @@ spec:
               clientAuthSecret:
                 description: A Secret with the keys username and password, of a user with the root role.
                 type: string
+              encryptionSecret:
+                description: A Secret with the key public-key, from "quoin archive keygen". Only for a continuous backup.
+                type: string
               backupPolicy:
                 type: object
                 properties:
@@ -100,6 +103,7 @@ spec:
               lastExecutionDate: {type: string, format: date-time, description: When the last attempt started.}
               ownedPath: {type: string, description: "The store and path that this backup has written to, and that others are refused."}
               timeline: {type: integer, description: The timeline that a continuous backup writes.}
+              encryptionKey: {type: string, description: The ID of the public key with which it encrypts.}
               lastSuccessDate: {type: string, format: date-time, description: When the last backup was verified.}
               etcdVersion: {type: string, description: Of the member that gave that backup.}
               etcdRevision: {type: integer, description: Of that backup.}

@@ -44,6 +44,7 @@ spec:
               revision: {type: integer, description: Restore this revision of a continuous backup.}
               time: {type: string, description: "Restore this time (RFC 3339) of a continuous backup, or \"latest\"."}
               timeline: {type: integer, description: "The timeline of that revision or time. Needed only if it is in several."}
+              encryptionSecret: {type: string, description: "For an encrypted continuous backup, a Secret with the key private-key."}
               revisionBump: {type: integer, description: What is added to the revision. Default 1000000000.}
               backupStorageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:

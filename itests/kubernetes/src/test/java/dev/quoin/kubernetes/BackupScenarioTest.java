@@ -3,66 +3,24 @@ package dev.quoin.kubernetes;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quoin.client.Client;
-import dev.quoin.client.Keys;
 import dev.quoin.itests.support.Http;
 import dev.quoin.operator.runtime.EtcdConnection;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Backups and restores of Quoin and etcd clusters, by the operator that the chart installs. */
+/** Backups and restores of Quoin and etcd clusters. */
 @Tag("long")
-final class BackupScenarioTest {
-    @RegisterExtension
-    static final Kubernetes KUBERNETES = new Kubernetes();
-
-    private static final String NAMESPACE = "backups";
-    private static final long BUMP = 1_000_000_000;
-    private static final String CLAIM = "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}";
-    private static final RangeRequest ALL = RangeRequest.newBuilder()
-            .setKey(Keys.of("k"))
-            .setRangeEnd(Keys.of("l"))
-            .build();
-
-    private static Minio s3;
-
-    @BeforeAll
-    static void install() throws IOException {
-        s3 = new Minio(Node.file("minio"));
-        s3.createBucket();
-        KUBERNETES.createNamespace(NAMESPACE);
-        KUBERNETES.apply(
-                NAMESPACE, "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: files}\nspec: " + CLAIM);
-        KUBERNETES.installChart(NAMESPACE, "--set=backupVolume.existingClaim=files");
-        KUBERNETES.awaitOperator(NAMESPACE);
-        String profile = "[default]\naws_access_key_id=" + Minio.USER + "\naws_secret_access_key=" + Minio.PASSWORD;
-        kubectl("create", "secret", "generic", "aws", "--from-literal=credentials=" + profile);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (s3 != null) {
-            s3.close();
-        }
-    }
-
+final class BackupScenarioTest extends BackupFixture {
     @Test
     void restoresFromS3AfterTheLossOfAllMembersAndAKillOfTheOperator() throws Exception {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "example");
@@ -225,50 +183,6 @@ final class BackupScenarioTest {
     }
 
     @Test
-    void restoresATimeFromAContinuousBackupInS3() throws IOException {
-        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "moment");
-        cluster.create("size: 1\nrepository: registry.example/quoin\nversion: 3.5.33");
-        cluster.awaitSteady(1);
-        String folder =
-                "s3: {path: my-bucket/moment, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
-        create(
-                "EtcdBackup",
-                "moment",
-                "etcdEndpoints: ['http://moment-client." + NAMESPACE + ".svc:2379']",
-                "backupPolicy: {continuous: true}",
-                "storageType: S3",
-                folder);
-        eventually("the base")
-                .untilAsserted(() -> assertThat(kubectl("get", "etcdbackup/moment", "-o", "jsonpath={.status}"))
-                        .contains("\"succeeded\":true"));
-        RangeResponse saved = fill(cluster, 10);
-        Instant before = Instant.now();
-        kubectl("delete", "pods", "-l", "app=etcd-operator");
-        cluster.etcdctl("del", "--prefix", "k");
-        eventually("the deletion")
-                .until(() -> status("etcdbackup/moment", "etcdRevision")
-                        .equals(Long.toString(saved.getHeader().getRevision() + 1)));
-
-        create(
-                "EtcdRestore",
-                "moment",
-                "etcdCluster: {name: moment}",
-                "backupStorageType: S3",
-                folder,
-                "time: '" + before + "'");
-        awaitPhase("etcdrestore/moment", "Succeeded");
-        cluster.awaitSteady(1);
-        assertRestored(cluster, saved);
-        String continued = Long.toString(saved.getHeader().getRevision() + BUMP + 1);
-        eventually("the next timeline")
-                .untilAsserted(() -> assertThat(kubectl("get", "etcdbackup/moment", "-o", "jsonpath={.status}"))
-                        .contains("\"timeline\":2", "\"etcdRevision\":" + continued));
-        assertThat(KUBERNETES.events(NAMESPACE, "moment")).anyMatch(event -> event.startsWith("NewTimeline"));
-        kubectl("delete", "etcdbackup/moment");
-        cluster.delete();
-    }
-
-    @Test
     void backsUpAndRestoresAClusterWithTls() throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "secure");
         KUBERNETES.createTlsSecrets(NAMESPACE, "secure");
@@ -292,78 +206,9 @@ final class BackupScenarioTest {
         cluster.delete();
     }
 
-    private static RangeResponse fill(ManagedCluster cluster, int valueBytes) throws IOException {
-        try (EtcdConnection etcd = cluster.connect()) {
-            for (int i = 0; i < 10; i++) {
-                etcd.client()
-                        .put("k" + i, Integer.toString(i).repeat(valueBytes))
-                        .join();
-            }
-            return etcd.client().range(ALL).join();
-        }
-    }
-
-    /** Every member has the saved keys and no others, at a raised revision before which all is compacted. */
-    private static void assertRestored(ManagedCluster cluster, RangeResponse saved) throws IOException {
-        long revision = saved.getHeader().getRevision();
-        try (EtcdConnection etcd = cluster.connect()) {
-            for (String endpoint : cluster.endpoints()) {
-                Client member = etcd.client().forEndpoint(endpoint);
-                RangeResponse now = member.range(ALL).join();
-                assertThat(summary(now)).isEqualTo(summary(saved));
-                assertThat(now.getHeader().getRevision()).isEqualTo(revision + BUMP);
-                assertThat(now.getHeader().getClusterId())
-                        .isNotEqualTo(saved.getHeader().getClusterId());
-                assertThatThrownBy(() -> member.range(
-                                        ALL.toBuilder().setRevision(revision).build())
-                                .join())
-                        .hasMessageContaining("compacted");
-            }
-            assertThat(etcd.client().put("after", "").join().getHeader().getRevision())
-                    .isEqualTo(revision + BUMP + 1);
-        }
-    }
-
-    private static List<String> summary(RangeResponse range) {
-        return range.getKvsList().stream()
-                .map(pair -> pair.getKey().toStringUtf8() + " " + pair.getModRevision() + " "
-                        + pair.getValue().hashCode())
-                .toList();
-    }
-
     private static String example(String kind) throws IOException {
         return Files.readString(Programs.MANIFESTS.resolve("example-etcd-" + kind + ".yaml"))
                 .replace("# endpoint: https://s3.example.com", "endpoint: " + s3.url())
                 .replace("# forcePathStyle", "forcePathStyle");
-    }
-
-    private static void create(String kind, String name, String... spec) {
-        KUBERNETES.apply(NAMESPACE, """
-                apiVersion: etcd.database.coreos.com/v1beta2
-                kind: %s
-                metadata: {name: %s}
-                spec: {%s}
-                """.formatted(kind, name, String.join(", ", spec)));
-    }
-
-    private static String quoted(List<String> words) {
-        return "['" + String.join("', '", words) + "']";
-    }
-
-    private static void awaitPhase(String resource, String phase) {
-        eventually(resource + " to be " + phase)
-                .failFast(() -> assertThat(kubectl("get", resource, "-o", "jsonpath={.status}"))
-                        .doesNotContain("\"Failed\""))
-                .until(() -> status(resource, "phase").equals(phase));
-    }
-
-    private static String status(String resource, String field) {
-        return kubectl("get", resource, "-o", "jsonpath={.status." + field + "}");
-    }
-
-    private static String kubectl(String... arguments) {
-        String[] all = Arrays.copyOf(arguments, arguments.length + 1);
-        all[arguments.length] = "--namespace=" + NAMESPACE;
-        return KUBERNETES.kubectl(all);
     }
 }

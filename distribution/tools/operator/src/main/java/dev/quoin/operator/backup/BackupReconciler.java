@@ -132,7 +132,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
                     .archiving(
                             new Archiver.State(null, 0, 0, 0, 0, Transfer.describe(e)),
                             spec.location().path(spec.location().key()),
-                            backup.getMetadata().getGeneration());
+                            backup.getMetadata().getGeneration(),
+                            null);
         }
         write(backup, next);
         String reason = next.reason();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated spec of an {@link EtcdBackup}.
  *
+ * @param encryptionSecret empty for a backup in the clear
  * @param interval zero for a single backup
  * @param maxBackups zero to keep all
  * @param continuous null unless the log is archived; {@code interval} is then that of the base snapshots
@@ -25,6 +26,7 @@ record BackupSpec(
         List<String> endpoints,
         String tlsSecret,
         String authSecret,
+        String encryptionSecret,
         Location location,
         Duration timeout,
         Duration interval,
@@ -48,10 +50,15 @@ record BackupSpec(
         SpecFields policy = spec.object("backupPolicy");
         long timeout = policy.number("timeoutInSecond", SECONDS_MAX);
         Duration interval = Duration.ofSeconds(policy.number("backupIntervalInSecond", SECONDS_MAX));
+        String encryption = spec.name("encryptionSecret");
+        if (!encryption.isEmpty() && !policy.flag("continuous")) {
+            throw spec.invalid("encryptionSecret", "needs backupPolicy.continuous: true; snapshots are not encrypted");
+        }
         return new BackupSpec(
                 endpoints,
                 spec.name("clientTLSSecret"),
                 spec.name("clientAuthSecret"),
+                encryption,
                 Location.parse(spec, "storageType"),
                 timeout == 0 ? DEFAULT_TIMEOUT : Duration.ofSeconds(timeout),
                 interval,

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastExecutionDate when the last attempt started
  * @param ownedPath see {@link PathOwners}
  * @param timeline the one that a continuous backup writes
+ * @param encryptionKey the ID of the public key with which it writes
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,6 +32,7 @@ public record BackupStatus(
         @Nullable String lastExecutionDate,
         @Nullable String ownedPath,
         @Nullable Integer timeline,
+        @Nullable String encryptionKey,
         @Nullable String etcdVersion,
         @Nullable Long etcdRevision,
         @Nullable String lastSuccessDate,
@@ -43,8 +45,8 @@ public record BackupStatus(
     static final String SUCCEEDED = "Succeeded";
     static final String FAILED = "Failed";
 
-    static final BackupStatus EMPTY =
-            new BackupStatus(PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null);
+    static final BackupStatus EMPTY = new BackupStatus(
+            PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     BackupStatus started(long generation, Instant now) {
         return attempt(RUNNING, succeeded, reason, null, generation, date(now));
@@ -68,6 +70,7 @@ public record BackupStatus(
                 lastExecutionDate,
                 identity,
                 identity.equals(ownedPath) ? timeline : null,
+                encryptionKey,
                 etcdVersion,
                 etcdRevision,
                 lastSuccessDate,
@@ -86,6 +89,7 @@ public record BackupStatus(
                 lastExecutionDate,
                 ownedPath,
                 null,
+                null,
                 saved.etcdVersion(),
                 saved.snapshot().revision(),
                 date(now),
@@ -95,7 +99,7 @@ public record BackupStatus(
     }
 
     /** That of a continuous backup, whose last success is the newest point that can be restored. */
-    BackupStatus archiving(Archiver.State state, String folder, long generation) {
+    BackupStatus archiving(Archiver.State state, String folder, long generation, @Nullable String key) {
         Point newest = state.newest();
         boolean failing = !state.problem().isEmpty();
         return new BackupStatus(
@@ -107,6 +111,7 @@ public record BackupStatus(
                 null,
                 ownedPath,
                 state.timeline() == 0 ? timeline : Integer.valueOf(state.timeline()),
+                key,
                 null,
                 newest == null ? etcdRevision : Long.valueOf(newest.revision()),
                 newest == null ? lastSuccessDate : date(Instant.ofEpochMilli(newest.time())),
@@ -131,6 +136,7 @@ public record BackupStatus(
                 started,
                 ownedPath,
                 timeline,
+                encryptionKey,
                 etcdVersion,
                 etcdRevision,
                 lastSuccessDate,

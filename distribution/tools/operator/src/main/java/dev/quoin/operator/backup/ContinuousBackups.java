@@ -1,5 +1,6 @@
 package dev.quoin.operator.backup;
 
+import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.follow.Destination;
 import dev.quoin.archiver.store.ArchiveFolder;
@@ -7,6 +8,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.storage.Stores;
@@ -53,25 +55,35 @@ final class ContinuousBackups {
     /** Starts the archiver of this generation of the backup, or starts it again if that may help. */
     void keepRunning(EtcdBackup backup, BackupSpec spec, Archiver.Settings wanted, Instant now)
             throws IOException, InvalidSpecException {
-        ContinuousRun run = runs.get(Cache.metaNamespaceKeyFunc(backup));
-        boolean current = run != null
-                && run.uid.equals(backup.getMetadata().getUid())
-                && run.generation == backup.getMetadata().getGeneration()
-                && run.failingFor(now).compareTo(RESTART) < 0;
-        if (run != null && current && (!run.ended() || run.settings.equals(settings(backup, spec, wanted)))) {
-            return;
+        PublicKey key;
+        try {
+            key = new ArchiveKeys(kubernetes).publicKey(backup.getMetadata().getNamespace(), spec.encryptionSecret());
+        } catch (IOException e) {
+            // The archiver that runs may have no key, or one that was withdrawn.
+            stop(backup);
+            throw e;
         }
+        Archiver.Settings settings = wanted.encryptedWith(key);
+        ContinuousRun run = runs.get(Cache.metaNamespaceKeyFunc(backup));
+        if (run == null
+                || !run.serves(backup, settings)
+                || run.failingFor(now).compareTo(RESTART) >= 0
+                || (run.ended() && run.settings.acceptedCluster() != acceptedCluster(backup, spec, settings))) {
+            start(backup, spec, settings, now);
+        }
+    }
+
+    private void start(EtcdBackup backup, BackupSpec spec, Archiver.Settings wanted, Instant now)
+            throws IOException, InvalidSpecException {
         stop(backup);
         if (runs.size() >= RUNS_MAX) {
             throw new IOException("this operator already runs " + RUNS_MAX + " continuous backups");
         }
         paths.check(backup, spec);
-        String namespace = backup.getMetadata().getNamespace();
         Destination destination = new Destination() {
             @Override
             public ArchiveStore open() throws IOException {
-                return new ArchiveFolder(
-                        stores.open(spec.location(), namespace), spec.location().key());
+                return folder(backup, spec);
             }
 
             @Override
@@ -79,8 +91,9 @@ final class ContinuousBackups {
                 return work.newFile();
             }
         };
-        Archiver.Settings settings = settings(backup, spec, wanted);
-        EtcdConnection etcd = BackupRun.connect(kubernetes, namespace, spec);
+        Archiver.Settings settings = new Archiver.Settings(
+                wanted.baseInterval(), wanted.retention(), acceptedCluster(backup, spec, wanted), wanted.key());
+        EtcdConnection etcd = BackupRun.connect(kubernetes, backup.getMetadata().getNamespace(), spec);
         try {
             paths.acquire(backup, spec);
         } catch (InvalidSpecException | RuntimeException e) {
@@ -90,24 +103,27 @@ final class ContinuousBackups {
         runs.put(Cache.metaNamespaceKeyFunc(backup), new ContinuousRun(backup, etcd, destination, settings, now));
     }
 
-    /** A restore gives an EtcdCluster a new ID, under which it continues its archive. */
-    private Archiver.Settings settings(EtcdBackup backup, BackupSpec spec, Archiver.Settings wanted)
-            throws IOException {
-        String archived;
-        try (ArchiveStore store = new ArchiveFolder(
+    private ArchiveStore folder(EtcdBackup backup, BackupSpec spec) throws IOException {
+        return new ArchiveFolder(
                 stores.open(spec.location(), backup.getMetadata().getNamespace()),
-                spec.location().key())) {
+                spec.location().key());
+    }
+
+    /** The one that the spec names, until the archive is that one's; else the ID that a restore gave the archive's EtcdCluster. */
+    private long acceptedCluster(EtcdBackup backup, BackupSpec spec, Archiver.Settings wanted) throws IOException {
+        String archived;
+        try (ArchiveStore store = folder(backup, spec)) {
             archived = Manifest.read(store).map(it -> it.current().clusterId()).orElse("");
         }
         long accepted = wanted.acceptedCluster();
         if (accepted == 0 || Long.toHexString(accepted).equals(archived)) {
             accepted = successor(scope.list(kubernetes, EtcdCluster.class), archived);
         }
-        return new Archiver.Settings(wanted.baseInterval(), wanted.retention(), accepted);
+        return accepted;
     }
 
     /** The current ID of the EtcdCluster that has had the given one, or 0. */
-    static long successor(List<EtcdCluster> clusters, String id) {
+    private static long successor(List<EtcdCluster> clusters, String id) {
         return clusters.stream()
                 .flatMap(cluster -> Stream.ofNullable(cluster.getStatus()))
                 .flatMap(status -> Stream.ofNullable(status.clusterIDs()))
@@ -123,7 +139,7 @@ final class ContinuousBackups {
         ContinuousRun run = Objects.requireNonNull(runs.get(Cache.metaNamespaceKeyFunc(backup)));
         Archiver.State state = run.state();
         BackupStatus next =
-                shown.archiving(state, spec.location().path(spec.location().key()), run.generation);
+                shown.archiving(state, spec.location().path(spec.location().key()), run.generation, run.keyId());
         boolean sameGeneration = Objects.equals(shown.observedGeneration(), run.generation);
         if (sameGeneration && state.newest() == null && state.problem().isEmpty() && shown.reason() != null) {
             // A failure stays in view until the next attempt has a result.
@@ -134,8 +150,9 @@ final class ContinuousBackups {
         boolean recent = before != null
                 && after != null
                 && Instant.parse(after).isBefore(Instant.parse(before).plus(STATUS_INTERVAL));
-        boolean sameTimeline = Objects.equals(shown.timeline(), next.timeline());
-        return recent && sameGeneration && sameTimeline && shown.succeeded() && next.succeeded() ? shown : next;
+        boolean sameFiles = Objects.equals(shown.timeline(), next.timeline())
+                && Objects.equals(shown.encryptionKey(), next.encryptionKey());
+        return recent && sameGeneration && sameFiles && shown.succeeded() && next.succeeded() ? shown : next;
     }
 
     void stop(EtcdBackup backup) {

@@ -1,14 +1,18 @@
 package dev.quoin.operator.backup;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.follow.Destination;
+import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.storage.Transfer;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +22,7 @@ final class ContinuousRun implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousRun.class);
     private static final Duration STOP_MAX = Duration.ofSeconds(15);
 
-    final String uid;
+    private final String uid;
     final long generation;
     final Archiver.Settings settings;
     private Instant lastWell;
@@ -55,9 +59,26 @@ final class ContinuousRun implements AutoCloseable {
         } catch (IOException | InterruptedException | RuntimeException e) {
             failure = Transfer.describe(e)
                     .replace(
-                            "run 'quoin archive run' with --accept-cluster=",
-                            "set spec.backupPolicy.acceptCluster to ");
+                            "run 'quoin archive run' with --accept-cluster=", "set spec.backupPolicy.acceptCluster to ")
+                    .replace("give it one,", "set " + ArchiveKeys.FIELD + ",");
         }
+    }
+
+    /** Whether it was started for this generation of the backup, and with the same key. */
+    boolean serves(EtcdBackup backup, Archiver.Settings wanted) {
+        return uid.equals(backup.getMetadata().getUid())
+                && generation == backup.getMetadata().getGeneration()
+                && Objects.equals(keyId(), keyId(wanted));
+    }
+
+    @Nullable
+    String keyId() {
+        return keyId(settings);
+    }
+
+    private static @Nullable String keyId(Archiver.Settings settings) {
+        PublicKey key = settings.key();
+        return key == null ? null : key.id();
     }
 
     boolean ended() {

@@ -1,5 +1,6 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.replay.Scratch;
 import dev.quoin.archiver.replay.Target;
@@ -7,6 +8,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Steps;
+import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.storage.Transfer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,14 +20,14 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Exports a point of a continuous backup, and reports in the terms of an {@link EtcdRestore}. */
-record ArchiveExport(Transfer transfer, Consumer<String> warnings) implements Steps {
+record ArchiveExport(PrivateKeys keys, Transfer transfer, Consumer<String> warnings) implements Steps {
 
     /** The last entry of the log that a snapshot has. */
     record Entry(long index, int timeline) {}
 
     Entry write(ArchiveStore archive, Target point, Path directory, Path file) throws IOException {
         try (Scratch scratch = new Scratch(directory)) {
-            Restorer restorer = new Restorer(archive, scratch, this);
+            Restorer restorer = new Restorer(archive, keys, scratch, this);
             try {
                 long index = restorer.export(point, file).index();
                 return new Entry(index, restorer.catalog().number());
@@ -33,6 +35,8 @@ record ArchiveExport(Transfer transfer, Consumer<String> warnings) implements St
                 throw new IOException(
                         String.valueOf(e.getMessage())
                                 .replace("--timeline", "spec.timeline")
+                                .replace("none was given", ArchiveKeys.FIELD + " is not set")
+                                .replace("those given", "those in " + ArchiveKeys.FIELD)
                                 .replace("'quoin archive list' shows them", ranges(restorer.catalog())),
                         e);
             }

@@ -1,9 +1,11 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveFolder;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
+import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.Location;
 import dev.quoin.operator.storage.Snapshot;
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Downloads a backup into the work directory, or exports a point of a continuous one there, and verifies it. */
-record BackupFetch(Stores stores, WorkDirectory work) {
+record BackupFetch(Stores stores, ArchiveKeys keys, WorkDirectory work) {
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
     /** A verified snapshot, and the index and timeline of its last entry if it was exported. */
@@ -49,9 +51,10 @@ record BackupFetch(Stores stores, WorkDirectory work) {
                     content.transferTo(out);
                 }
             } else {
+                PrivateKeys privateKeys = keys.privateKeys(namespace, spec.encryptionSecret());
                 // One at a time: each may take half of the heap.
                 synchronized (this) {
-                    last = new ArchiveExport(transfer, warnings)
+                    last = new ArchiveExport(privateKeys, transfer, warnings)
                             .write(new ArchiveFolder(store, location.key()), point, work.path(), file);
                 }
             }

@@ -2,6 +2,7 @@ package dev.quoin.operator.restore;
 
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
@@ -43,7 +44,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
                 kubernetes,
                 scope,
                 metrics,
-                new BackupFetch(stores, work),
+                new BackupFetch(stores, new ArchiveKeys(kubernetes), work),
                 operator,
                 new BackupServer(operator, ServerIdentity::generate),
                 clock);

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated spec of an {@link EtcdRestore}.
  *
+ * @param encryptionSecret empty for a backup in the clear
  * @param point the point of a continuous backup; null for a snapshot file
  */
 record RestoreSpec(
         String cluster,
         Location location,
+        String encryptionSecret,
         long revisionBump,
         @Nullable Target point) {
     private static final long DEFAULT_BUMP = 1_000_000_000;
@@ -34,6 +36,7 @@ record RestoreSpec(
         return new RestoreSpec(
                 cluster(json),
                 Location.parse(spec, "backupStorageType"),
+                spec.name("encryptionSecret"),
                 bump == 0 ? DEFAULT_BUMP : bump,
                 point == null ? null : point.in(timeline));
     }
@@ -63,7 +66,11 @@ record RestoreSpec(
         Long index = plan.backupIndex();
         int timeline = Objects.requireNonNullElse(plan.backupTimeline(), 0);
         return new RestoreSpec(
-                cluster, location, revisionBump, index == null ? null : new Target(Target.Kind.INDEX, index, timeline));
+                cluster,
+                location,
+                encryptionSecret,
+                revisionBump,
+                index == null ? null : new Target(Target.Kind.INDEX, index, timeline));
     }
 
     static String cluster(@Nullable JsonNode json) throws InvalidSpecException {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.archiver.encryption.PrivateKeys;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Timeline;
+import dev.quoin.archiver.store.Writer;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Server;
@@ -277,6 +281,8 @@ final class BackupReconcilerTest {
             etcdEndpoints: one                           | spec.etcdEndpoints: must be a list
             backupPolicy: {maxBackups: -1}               | spec.backupPolicy.maxBackups: must be an integer
             backupPolicy: {backupIntervalInSecond: 1.5}  | spec.backupPolicy.backupIntervalInSecond: must be
+            encryptionSecret: key                        | spec.encryptionSecret: needs backupPolicy.continuous
+            backupPolicy: {acceptCluster: x}             | spec.backupPolicy.acceptCluster: must be
             clientTLSSecret: store                       | spec.clientTLSSecret: Secret store has no key
             """)
     void invalidSpecGetsAReasonAndOneEvent(String spec, String reason) {
@@ -323,6 +329,44 @@ final class BackupReconcilerTest {
         API.apply("EtcdBackup", "b", "spec: {backupPolicy: {maxBackups: 3}}");
         assertThat(operator.reconcile(read("b"))).isEmpty();
         assertThat(status("b").path("Reason").asText()).contains("use retentionInSecond");
+    }
+
+    @Test
+    void continuousBackupRunsOnlyWithThePublicKeyThatItsSecretHasNow() {
+        create("b", "{continuous: true}");
+        BackupReconciler operator = reconciler();
+        API.apply("EtcdBackup", "b", "spec: {encryptionSecret: key}");
+        operator.reconcile(read("b"));
+        assertThat(status("b").path("Reason").asText()).isEqualTo("spec.encryptionSecret: Secret key does not exist");
+
+        PrivateKeys keys = PrivateKeys.NONE;
+        for (int rotation = 0; rotation < 2; rotation++) {
+            keys = keys.withNewKey();
+            String id = keys.ids().get(rotation);
+            API.secret("key", Map.of("public-key", keys.publicText()));
+            Await.until(
+                    "the key",
+                    () -> operator.reconcile(read("b")).isPresent()
+                            && status("b").path("encryptionKey").asText().equals(id));
+        }
+
+        API.secret("key", Map.of("public-key", keys.privateText()));
+        operator.reconcile(read("b"));
+        assertThat(status("b").path("Reason").asText())
+                .startsWith("spec.encryptionSecret: Secret key has a wrong public-key: this is a private key");
+        assertThat(status("b").has("encryptionKey")).isFalse();
+    }
+
+    @Test
+    void continuousBackupDoesNotContinueAnEncryptedArchiveInTheClear() {
+        Manifest manifest = Manifest.of("", Timeline.of(1, "", 7)).withWriter(new Writer(1, "a", "0000000a", false));
+        S3.objects.put("etcd/db/" + Manifest.NAME, manifest.encode());
+        create("b", "{continuous: true}");
+        BackupReconciler operator = reconciler();
+        Await.until(
+                "the failure",
+                () -> operator.reconcile(read("b")).isPresent() && status("b").has("Reason"));
+        assertThat(status("b").path("Reason").asText()).contains("is encrypted", "set spec.encryptionSecret");
     }
 
     @Test

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
+import dev.quoin.archiver.encryption.PrivateKeys;
+import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.Manifest;
@@ -21,10 +23,13 @@ import dev.quoin.rpc.archive.LogSegment;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores from an archive of format 1 whose base is the fixture's snapshot, at revision 2, and whose log writes revisions 3 to 5. */
 final class PointInTimeRestoreTest extends RestoreFixture {
+    private final List<ArchiveFile> files = new ArrayList<>();
     private Path folder;
 
     @BeforeEach
@@ -68,6 +74,7 @@ final class PointInTimeRestoreTest extends RestoreFixture {
                         .setClusterId(7)
                         .addBatches(batch)
                         .build()));
+        files.addAll(List.of(base, segment));
         return segment.last();
     }
 
@@ -88,6 +95,57 @@ final class PointInTimeRestoreTest extends RestoreFixture {
         assertThat(directory.resolve(seed("r") + "/data/member/db"))
                 .content(ISO_8859_1)
                 .contains("timeline" + timeline + "/4");
+    }
+
+    @Test
+    void takesThePrivateKeysFromItsSecretAndNamesTheOneThatItLacks() throws IOException {
+        PrivateKeys keys = PrivateKeys.NONE.withNewKey();
+        PublicKey key = PublicKey.parse(keys.publicText());
+        encrypt(key);
+        API.apply("EtcdRestore", "r", "spec: {volume: {path: archive}, time: latest}");
+        reconcile("r");
+        assertFailedWithoutChange("r", "private key " + key.id() + ", and spec.encryptionSecret is not set");
+
+        PrivateKeys other = PrivateKeys.NONE.withNewKey();
+        restoreWith(other.privateText());
+        assertFailedWithoutChange(
+                "r", "those in spec.encryptionSecret are " + other.ids().get(0));
+        restoreWith(keys.publicText());
+        assertFailedWithoutChange("r", "Secret keys has a wrong private-key: this is a public key");
+
+        restoreWith(keys.withNewKey().privateText());
+        restartOperator();
+        runToEnd("r");
+        assertThat(directory.resolve(seed("r") + "/data/member/db"))
+                .content(ISO_8859_1)
+                .contains("timeline1/5");
+    }
+
+    private void restoreWith(String privateKey) throws IOException {
+        API.secret("keys", Map.of("private-key", privateKey));
+        API.apply("EtcdRestore", "r", "spec: {encryptionSecret: keys}");
+        reconcile("r");
+    }
+
+    private void encrypt(PublicKey key) throws IOException {
+        for (ArchiveFile clear : files) {
+            ArchiveFile file = new ArchiveFile(
+                    clear.kind(),
+                    clear.first(),
+                    clear.last(),
+                    clear.revision(),
+                    clear.time(),
+                    0,
+                    1,
+                    0,
+                    null,
+                    key.id(),
+                    "");
+            try (InputStream content = Files.newInputStream(folder.resolve(clear.name()))) {
+                Files.copy(key.encrypt(file, content), folder.resolve(file.name()));
+            }
+            Files.delete(folder.resolve(clear.name()));
+        }
     }
 
     @Test

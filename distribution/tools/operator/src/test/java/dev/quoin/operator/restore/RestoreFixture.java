@@ -11,6 +11,7 @@ import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.storage.Stores;
@@ -190,7 +191,9 @@ abstract class RestoreFixture {
                 scope,
                 new Metrics(),
                 new BackupFetch(
-                        new Stores(API.client(), directory, false), new WorkDirectory(directory.resolve("work"))),
+                        new Stores(API.client(), directory, false),
+                        new ArchiveKeys(API.client()),
+                        new WorkDirectory(directory.resolve("work"))),
                 self,
                 new BackupServer(self, address -> identity),
                 () -> now);

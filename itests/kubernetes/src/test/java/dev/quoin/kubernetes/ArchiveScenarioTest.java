@@ -1,0 +1,201 @@
+package dev.quoin.kubernetes;
+
+import static dev.quoin.kubernetes.Kubernetes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.archiver.encryption.PublicKey;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Segments;
+import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.client.Keys;
+import dev.quoin.rpc.archive.LogBatch;
+import dev.quoin.rpc.archive.LogEntry;
+import dev.quoin.rpc.archive.LogPoint;
+import dev.quoin.rpc.archive.LogSegment;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Continuous backups, and restores from them. */
+@Tag("long")
+final class ArchiveScenarioTest extends BackupFixture {
+    private static final int SEGMENTS = 200_000;
+
+    @Test
+    void restoresATimeFromAnEncryptedArchiveInS3AndContinuesIt(@TempDir Path keys) throws IOException {
+        ManagedCluster cluster = running("moment");
+        String folder =
+                "s3: {path: my-bucket/moment, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
+        create(
+                "EtcdBackup",
+                "moment",
+                endpoints(cluster),
+                "backupPolicy: {continuous: true}",
+                "encryptionSecret: public",
+                "storageType: S3",
+                folder);
+        awaitStatus("etcdbackup/moment", "spec.encryptionSecret: Secret public does not exist");
+        assertThat(s3.keys()).isEmpty();
+        newKey(keys, "first");
+        RangeResponse saved = fill(cluster, 10);
+        long revision = saved.getHeader().getRevision();
+        awaitStatus("etcdbackup/moment", "\"etcdRevision\":" + revision + ",");
+        newKey(keys, "both", "--rotate");
+        Instant before = Instant.now();
+        kubectl("delete", "pods", "-l", "app=etcd-operator");
+        cluster.etcdctl("del", "--prefix", "k");
+        awaitStatus("etcdbackup/moment", "\"etcdRevision\":" + (revision + 1) + ",");
+
+        String[] restore = {"etcdCluster: {name: moment}", "backupStorageType: S3", folder, "time: latest"};
+        create("EtcdRestore", "moment", restore);
+        awaitStatus("etcdrestore/moment", "spec.encryptionSecret is not set");
+        patch("etcdrestore/moment", "{\"encryptionSecret\":\"first\"}");
+        awaitStatus("etcdrestore/moment", "needs the private key " + status("etcdbackup/moment", "encryptionKey"));
+        patch("etcdrestore/moment", "{\"encryptionSecret\":\"both\",\"time\":\"" + before + "\"}");
+        awaitStatus("etcdrestore/moment", "\"phase\":\"Succeeded\"");
+        cluster.awaitSteady(1);
+        assertRestored(cluster, saved);
+
+        awaitStatus("etcdbackup/moment", "\"timeline\":2", "\"etcdRevision\":" + (revision + BUMP + 1));
+        assertThat(KUBERNETES.events(NAMESPACE, "moment")).anyMatch(event -> event.startsWith("NewTimeline"));
+        assertThat(s3.keys().stream().flatMap(key -> ArchiveFile.parse(key.replace("moment/", "")).stream()))
+                .isNotEmpty()
+                .noneMatch(file ->
+                        file.kind() != ArchiveFile.Kind.GAP && file.key().isEmpty());
+        kubectl("delete", "etcdbackup/moment");
+        cluster.delete();
+    }
+
+    /** Puts the private keys into a new Secret, and waits until the backup uses the public one. */
+    private static void newKey(Path keys, String secret, String... options) throws IOException {
+        Path privateKey = keys.resolve("private-key");
+        Path publicKey = keys.resolve("public-key");
+        List<String> keygen = List.of(
+                Programs.quoin("quoin"),
+                "archive",
+                "keygen",
+                "--private-key=" + privateKey,
+                "--public-key=" + publicKey);
+        Programs.output(Programs.command(keygen, options), Map.of(), "");
+        kubectl("create", "secret", "generic", secret, "--from-file=" + privateKey);
+        KUBERNETES.apply(
+                NAMESPACE,
+                kubectl(
+                        "create",
+                        "secret",
+                        "generic",
+                        "public",
+                        "--from-file=" + publicKey,
+                        "--dry-run=client",
+                        "-oyaml"));
+        String id = PublicKey.parse(Files.readString(publicKey)).id();
+        awaitStatus("etcdbackup/moment", "\"encryptionKey\":\"" + id, "\"succeeded\":true");
+    }
+
+    @Test
+    void restoresAndPrunesAnArchiveOf200000FilesWithinTheChartsMemoryLimit() throws IOException {
+        ManagedCluster cluster = running("large");
+        create("EtcdBackup", "base", endpoints(cluster), "storageType: Volume", "volume: {path: large/snapshot}");
+        awaitPhase("etcdbackup/base", "Succeeded");
+        String volume = kubectl("get", "pvc/files", "-o=jsonpath={.spec.volumeName}");
+        Path folder = Path.of(kubectl("get", "pv", volume, "-o=jsonpath={.spec.local.path}"), NAMESPACE, "large");
+        long revision = writeArchive(folder);
+        String operator = operatorContainer();
+
+        String path = "volume: {path: large}";
+        create("EtcdRestore", "large", "etcdCluster: {name: large}", "backupStorageType: Volume", path, "time: latest");
+        awaitPhase("etcdrestore/large", "Succeeded");
+        assertThat(status("etcdrestore/large", "plan.backupRevision")).isEqualTo(Long.toString(revision));
+        cluster.awaitSteady(1);
+        assertThat(cluster.etcdctl("get", "k0", "--print-value-only").strip()).isEqualTo(Integer.toString(SEGMENTS));
+
+        String policy = "backupPolicy: {continuous: true, retentionInSecond: 1}";
+        create("EtcdBackup", "large", endpoints(cluster), policy, "storageType: Volume", path);
+        String id = cluster.status().clusterIDs().get(1);
+        awaitStatus("etcdbackup/large", "set spec.backupPolicy.acceptCluster to " + id);
+        patch("etcdbackup/large", "{\"backupPolicy\":{\"acceptCluster\":\"" + id + "\"}}");
+        awaitStatus("etcdbackup/large", "\"timeline\":2", "\"succeeded\":true");
+        eventually("the expiry of the first timeline").until(() -> {
+            try (Stream<Path> files = Files.list(folder)) {
+                return files.flatMap(
+                                file -> ArchiveFile.parse(file.getFileName().toString()).stream())
+                        .noneMatch(file -> file.timeline() == 1);
+            }
+        });
+        assertThat(operatorContainer()).as("the operator was not restarted").isEqualTo(operator);
+        kubectl("delete", "etcdbackup/large");
+        cluster.delete();
+    }
+
+    /** Makes the snapshot in the folder the base of another cluster's archive, with one put in each segment. Returns its revision. */
+    private static long writeArchive(Path folder) throws IOException {
+        ArchiveFile base = Snapshots.describe(folder.resolve("snapshot"), 1, "");
+        Files.move(folder.resolve("snapshot"), folder.resolve(base.name()));
+        for (int i = 1; i <= SEGMENTS; i++) {
+            long index = base.last() + i;
+            PutRequest.Builder put =
+                    PutRequest.newBuilder().setKey(Keys.of("k" + i % 1_000)).setValue(Keys.of(Integer.toString(i)));
+            LogBatch.Builder batch = LogBatch.newBuilder()
+                    .setLast(LogPoint.newBuilder().setIndex(index))
+                    .setRevision(base.revision() + i)
+                    .addEntries(LogEntry.newBuilder()
+                            .setTime(i)
+                            .setData(InternalRaftRequest.newBuilder()
+                                    .setPut(put)
+                                    .build()
+                                    .toByteString()));
+            Files.write(
+                    folder.resolve(
+                            new ArchiveFile(ArchiveFile.Kind.LOG, index, index, base.revision() + i, i, "").name()),
+                    Segments.encode(LogSegment.newBuilder()
+                            .setClusterId(7)
+                            .addBatches(batch)
+                            .build()));
+        }
+        Files.writeString(
+                folder.resolve(Manifest.NAME),
+                "{\"format\":1,\"clusterId\":\"7\",\"index\":" + (base.last() + SEGMENTS) + "}");
+        return base.revision() + SEGMENTS;
+    }
+
+    private static String operatorContainer() {
+        return KUBERNETES
+                .awaitOperator(NAMESPACE)
+                .getStatus()
+                .getContainerStatuses()
+                .get(0)
+                .getContainerID();
+    }
+
+    private static ManagedCluster running(String name) {
+        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
+        cluster.create("size: 1\nrepository: registry.example/quoin\nversion: 3.5.33");
+        cluster.awaitSteady(1);
+        return cluster;
+    }
+
+    private static String endpoints(ManagedCluster cluster) {
+        return "etcdEndpoints: ['http://" + cluster.name() + "-client." + NAMESPACE + ".svc:2379']";
+    }
+
+    private static void patch(String resource, String spec) {
+        kubectl("patch", resource, "--type=merge", "-p", "{\"spec\":" + spec + "}");
+    }
+
+    private static void awaitStatus(String resource, String... texts) {
+        eventually(resource)
+                .untilAsserted(() -> assertThat(kubectl("get", resource, "-o", "jsonpath={.status}"))
+                        .contains(texts));
+    }
+}
