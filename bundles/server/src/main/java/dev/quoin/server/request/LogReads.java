@@ -101,15 +101,15 @@ public final class LogReads {
                 ReadLogResponse.newBuilder().setHeader(header.get()).setAppliedIndex(applied);
         List<Entry> entries = slice.entries();
         LogPoint.Builder start = LogPoint.newBuilder().setIndex(slice.after()).setTerm(slice.term());
-        if (!entries.isEmpty() && entries.get(0).index() == slice.after()) {
+        boolean held = !entries.isEmpty() && entries.get(0).index() == slice.after();
+        if (held) {
             start.setRequestId(ArchivedEntries.requestId(entries.get(0)));
             entries = entries.subList(1, entries.size());
         }
         LogPoint known = request.getAfter();
         if (slice.after() > applied
                 || known.getTerm() > response.getHeader().getRaftTerm()
-                || differ(known.getTerm(), start.getTerm())
-                || differ(known.getRequestId(), start.getRequestId())) {
+                || differ(known, start.build(), held)) {
             return response.setState(ReadLogResponse.State.DIVERGED).build();
         }
         if (slice.term() == 0) {
@@ -124,8 +124,13 @@ public final class LogReads {
                 .build();
     }
 
-    private static boolean differ(long one, long other) {
-        return one != 0 && other != 0 && one != other;
+    /**
+     * A 0 in the reader's point is unknown. In an entry that this member holds it means no request, as in the changes of membership
+     * that {@code --force-new-cluster} writes in the old term.
+     */
+    static boolean differ(LogPoint known, LogPoint own, boolean held) {
+        return (known.getTerm() != 0 && own.getTerm() != 0 && known.getTerm() != own.getTerm())
+                || (known.getRequestId() != 0 && held && known.getRequestId() != own.getRequestId());
     }
 
     private LogBatch batch(LogPoint start, List<Entry> entries) throws IOException {
