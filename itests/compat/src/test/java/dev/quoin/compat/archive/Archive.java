@@ -38,7 +38,7 @@ record Archive(Path directory) {
         return output.text();
     }
 
-    private static ProcessBuilder command(String... words) {
+    static ProcessBuilder command(String... words) {
         ProcessBuilder command =
                 new ProcessBuilder(Distribution.program("quoin").toString(), "archive");
         command.command().addAll(List.of(words));
