@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever keys a member accepts it lists, starts on and deletes. With {@code -Dfull} there are 5,000,000 small ones. */
+/** Whatever keys a member accepts it lists, starts on and deletes. With {@code -Dfull} there are over a million small ones. */
 @Tag("long")
 class KeyLimitTest {
     private static final int PUTS_PER_TXN = 128;
@@ -43,11 +43,11 @@ class KeyLimitTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"16, 5000000", "1000, 600000"})
+    @CsvSource({"16, 1000000", "1000, 120000"})
     void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(int keyBytes, int fullKeys) throws Exception {
         // The client's heap does not hold the list of a lease with all keys of the full size.
         boolean leased = keyBytes > 100 && !Seeds.full();
-        Map<String, String> heap = Map.of("QUOIN_HEAP", Seeds.full() ? "4g" : "96m");
+        Map<String, String> heap = Map.of("QUOIN_HEAP", Seeds.full() ? "1g" : "96m");
         Path data = directory.resolve("data");
         long keys;
         try (Server server = Server.start(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000");

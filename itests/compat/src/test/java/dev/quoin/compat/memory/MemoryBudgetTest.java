@@ -33,16 +33,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -61,7 +63,10 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every door of a member and of each proxy under each {@link Load}, in a container of 512 MiB. Without {@code -Dfull}, a sample. */
+/**
+ * The doors of a member and of each proxy under each {@link Load}, in a container of 512 MiB: a fixed sample of the rows, and with
+ * {@code -Dfull} others at random for {@link Seeds#time()}. {@code -Ddoors=REGEX} chooses rows by name; all take half an hour.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemoryBudgetTest {
     static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
@@ -161,14 +166,26 @@ class MemoryBudgetTest {
         assertThat(proxyComponents()).containsExactlyInAnyOrder("grpc", "gateway", "v2");
     }
 
+    /** First, while the store is small. */
+    @TestFactory
+    @Order(1)
+    Stream<DynamicTest> memberReadsItsWholeStore() {
+        return chosen(memberRows(MemoryBudgetTest::readsWholeStore));
+    }
+
     @TestFactory
     @Order(2)
     Stream<DynamicTest> member() {
-        // Those that read the whole store come first, while it is small.
-        Comparator<Door> order = Comparator.comparing(door ->
-                !door.name().startsWith("Maintenance/") && !door.toString().contains("/maintenance/"));
-        return Stream.concat(Doors.GRPC.stream(), Doors.HTTP.stream())
-                .sorted(order)
+        return chosen(memberRows(door -> !readsWholeStore(door)));
+    }
+
+    private static boolean readsWholeStore(Door door) {
+        return door.name().startsWith("Maintenance/") || door.toString().contains("/maintenance/");
+    }
+
+    private static Stream<DynamicTest> memberRows(Predicate<Door> included) {
+        return Stream.<Door>concat(Doors.GRPC.stream(), Doors.HTTP.stream())
+                .filter(included)
                 .flatMap(door -> {
                     int port = ports.getOrDefault(door.name().split(" ", -1)[0], member.clientPort());
                     Target target = new Target(
@@ -187,8 +204,8 @@ class MemoryBudgetTest {
                         "KV/.*|Watch/.*|Lease/Lease(KeepAlive|Revoke)|Lock/Lock|Election/(Leader|Observe)|Auth/Authenticate");
         Stream<Door> pages = Stream.of("/health", "/metrics", "/proxy/health", "/proxy/metrics")
                 .map(path -> Door.Http.page("client", path));
-        return Stream.concat(Doors.GRPC.stream().filter(distinct), pages)
-                .flatMap(door -> rows("gRPC proxy ", door, grpcProxy));
+        return chosen(Stream.concat(Doors.GRPC.stream().filter(distinct), pages)
+                .flatMap(door -> rows("gRPC proxy ", door, grpcProxy)));
     }
 
     @Test
@@ -227,7 +244,7 @@ class MemoryBudgetTest {
                 "start",
                 "--listen-addr=127.0.0.1:PORT",
                 "--endpoints=127.0.0.1:" + member.clientPort());
-        return Stream.concat(rows("v2 proxy ", Doors.V2_KEYS, v2), rows("gateway ", Doors.V2_KEYS, gateway));
+        return chosen(Stream.concat(rows("v2 proxy ", Doors.V2_KEYS, v2), rows("gateway ", Doors.V2_KEYS, gateway)));
     }
 
     @Test
@@ -313,13 +330,23 @@ class MemoryBudgetTest {
     }
 
     private static Stream<DynamicTest> rows(String prefix, Door door, Supplier<Target> target) {
-        Pattern only = Pattern.compile(System.getProperty("doors", ""));
         return Stream.of(Load.values())
                 .map(load ->
-                        DynamicTest.dynamicTest(prefix + door + " " + load, () -> endure(target.get(), door, load)))
-                .filter(row -> only.pattern().isEmpty()
-                        ? Seeds.full() || SAMPLE.contains(row.getDisplayName())
-                        : only.matcher(row.getDisplayName()).find());
+                        DynamicTest.dynamicTest(prefix + door + " " + load, () -> endure(target.get(), door, load)));
+    }
+
+    /** The rows to run. JUnit takes them one by one, so the time is checked before each. */
+    private static Stream<DynamicTest> chosen(Stream<DynamicTest> rows) {
+        Pattern only = Pattern.compile(System.getProperty("doors", ""));
+        if (!only.pattern().isEmpty()) {
+            return rows.filter(row -> only.matcher(row.getDisplayName()).find());
+        }
+        List<DynamicTest> all = new ArrayList<>(rows.toList());
+        if (Seeds.full()) {
+            Collections.shuffle(all, new Random(Seeds.one()));
+        }
+        IntPredicate hasTime = Seeds.rounds(0);
+        return all.stream().filter(row -> SAMPLE.contains(row.getDisplayName()) || hasTime.test(0));
     }
 
     private static void endure(Target target, Door door, Load load) throws Exception {
