@@ -1,5 +1,6 @@
 package dev.quoin.archiver.follow;
 
+import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.Timeline;
@@ -24,6 +25,11 @@ public final class Staleness {
         if (timeline == null) {
             return Optional.of("the age of an archive without a manifest is not known");
         }
+        Optional<ArchiveFile> gap = gapWithoutBase(catalog);
+        if (gap.isPresent() && Math.abs(now - gap.get().time()) > maxAge.toMillis()) {
+            return Optional.of("the archiver is stuck or stopped: it has stored no base snapshot since the gap at "
+                    + gap.get().end() + ", so no later point can be restored");
+        }
         long age = now - timeline.completeUntil();
         boolean inDoubt = catalog.clockError(now).isPresent() || age < -Clocks.TOLERANCE_MILLIS;
         if (!inDoubt && age <= maxAge.toMillis()) {
@@ -35,6 +41,17 @@ public final class Staleness {
             return Optional.of("the archive is not known to be current, and the cluster at --endpoints did not say"
                     + " whether it is idle: " + e.getMessage());
         }
+    }
+
+    /** The first gap after the newest base. The log after it may be current, but cannot be restored. */
+    private static Optional<ArchiveFile> gapWithoutBase(Catalog catalog) {
+        long base = catalog.files(ArchiveFile.Kind.BASE).stream()
+                .mapToLong(ArchiveFile::last)
+                .max()
+                .orElse(0);
+        return catalog.files(ArchiveFile.Kind.GAP).stream()
+                .filter(gap -> gap.last() > base)
+                .findFirst();
     }
 
     private static Optional<String> ask(LogSource source, Timeline timeline, Duration maxAge) throws IOException {

@@ -247,6 +247,23 @@ class ArchiverTest {
     }
 
     @Test
+    void archiveIsStaleUntilAGapIsFollowedByABase() throws Exception {
+        start(STORED);
+        cluster.put("dropped");
+        cluster.put("kept");
+        cluster.compact();
+        simulation.steps(1);
+        assertThat(simulation.state().gaps()).isEqualTo(1);
+        assertThat(staleness()).isEmpty();
+
+        simulation.pass(Duration.ofMinutes(10));
+        assertThat(staleness()).get().asString().contains("no base snapshot since the gap");
+
+        simulation.settle();
+        assertThat(staleness()).isEmpty();
+    }
+
+    @Test
     void directoryServesATimeOfAnIdleClusterButNotOfAKilledArchiver() throws Exception {
         start(STORED);
         simulation.putAndSettle("pear");
