@@ -25,6 +25,9 @@ final class Endpoint {
 
         boolean isAnswered();
 
+        /** When the last part of a response arrived; until then, when the attempt started. */
+        long lastReceived();
+
         /** Ends the attempt if its call can go on at another endpoint. */
         void abandon();
     }
@@ -36,14 +39,18 @@ final class Endpoint {
         READ
     }
 
+    record PassedRead(long answered, long nanos) {}
+
     final Channel channel;
     final Set<OpenAttempt> attempts = ConcurrentHashMap.newKeySet();
 
-    /** When the last response to a call or a probe arrived, or the connection was made. */
+    /** When the last part of a response to a call or a probe arrived, or the connection was made. */
     volatile long lastResponse = System.nanoTime();
 
     volatile long lastProbe = lastResponse;
-    volatile long lastPassedProbe = lastResponse;
+
+    /** The last {@link Probe#READ} that passed. */
+    volatile PassedRead lastRead = new PassedRead(lastResponse, 0);
 
     /** When the first probe after the last one that passed was sent; valid while {@link #unconfirmed}. */
     volatile long unconfirmedSince;
@@ -104,7 +111,9 @@ final class Endpoint {
             boolean passed = failure == null ? serving : !RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
             if (passed) {
                 lastResponse = System.nanoTime();
-                lastPassedProbe = lastResponse;
+                if (kind == Probe.READ) {
+                    lastRead = new PassedRead(lastResponse, lastResponse - lastProbe);
+                }
                 forgetProbes();
             } else {
                 probeFailed = true;

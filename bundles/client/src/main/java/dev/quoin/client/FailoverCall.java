@@ -54,6 +54,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private volatile @Nullable ClientCall<Q, R> delegate;
     private volatile @Nullable Status localStatus;
     private Endpoints.@Nullable Waiter waiter;
+    private long waitingSince;
     private long requested;
     private boolean halfClosed;
     private boolean ended;
@@ -81,6 +82,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         if (ended) {
             return;
         }
+        waitingSince = System.nanoTime();
         CompletableFuture<String> token = channel.tokens.forCall(method, headers);
         if (token.isDone()) {
             connect(token);
@@ -110,7 +112,9 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         int copies = options.getOption(Calls.EARLIER_COPIES);
         Endpoint endpoint = copies == 0 ? channel.endpoints.connected() : channel.endpoints.connectedAfter(copies);
         long remaining = remainingNanos();
-        if (endpoint != null && !repeatable && remaining > 0 && channel.endpoints.monitor.needsProbe(endpoint)) {
+        if (endpoint != null
+                && !repeatable
+                && channel.endpoints.monitor.needsProbe(endpoint, waitingSince, remaining)) {
             waiter = channel.endpoints.awaitProbe(endpoint, remaining, () -> serial.execute(() -> connect(token)));
         } else if (endpoint != null || remaining <= 0 || token.isCompletedExceptionally()) {
             // Without a connection the attempt fails, and its status says why.
@@ -138,7 +142,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             return;
         }
         attempts++;
-        SendTracer tracer = new SendTracer();
+        SendTracer tracer = new SendTracer(endpoint);
         Context previous = context.attach();
         ClientCall<Q, R> call;
         try {
@@ -274,6 +278,11 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         @Override
         public boolean isAnswered() {
             return phase.get() != Phase.WAITING;
+        }
+
+        @Override
+        public long lastReceived() {
+            return tracer.lastReceived;
         }
 
         @Override

@@ -11,13 +11,16 @@ import java.util.function.Supplier;
  * connected, and probes one on which a call waits.
  *
  * <p>An endpoint whose probe fails or is late is <em>suspect</em>: new calls prefer the others. Its open attempts are abandoned
- * only after another endpoint has passed a probe, so nothing is repeated while the whole cluster is slow.
+ * only after another endpoint has passed a read much faster, so nothing is repeated while the whole cluster is slow.
  */
 final class Monitor {
     /** An attempt without a response causes a probe after so many ticks, and then at half its age. */
     private static final int SLOW_TICKS = 2;
 
     private static final int SUSPECT_TICKS = 4;
+
+    /** A suspect's probe must have waited so many times as long as another endpoint's read took. */
+    private static final int SLOWDOWN_MIN = 4;
 
     /** The longest time between the probes of an endpoint that is suspect or has open attempts. */
     private static final int PROBE_TICKS_MAX = 20;
@@ -48,9 +51,16 @@ final class Monitor {
         return endpoint.unconfirmed && (endpoint.probeFailed || ticksSince(endpoint.unconfirmedSince) >= SUSPECT_TICKS);
     }
 
-    /** Whether a call that cannot be repeated should wait for a probe: the member may have hung while it was not used. */
-    boolean needsProbe(Endpoint endpoint) {
-        return isProbing() && ticksSince(endpoint.lastResponse) >= SUSPECT_TICKS && !isSuspect(endpoint);
+    /**
+     * Whether a call that cannot be repeated should wait for a probe: the member may have hung while it was not used. A slow
+     * member's probes must not use up the call's time, so one answer during the wait is enough.
+     */
+    boolean needsProbe(Endpoint endpoint, long waitingSince, long remainingNanos) {
+        return isProbing()
+                && remainingNanos > SUSPECT_TICKS * tickNanos
+                && endpoint.lastResponse - waitingSince < 0
+                && ticksSince(endpoint.lastResponse) >= SUSPECT_TICKS
+                && !isSuspect(endpoint);
     }
 
     /** Has the next tick dial the endpoints that are down, however often they have failed. */
@@ -65,7 +75,7 @@ final class Monitor {
         }
     }
 
-    private void tick() {
+    void tick() {
         if (closed) {
             return;
         }
@@ -86,7 +96,10 @@ final class Monitor {
             } else if (isProbing()) {
                 probeIfDue(endpoint, callsAtRisk);
                 if (isSuspect(endpoint) && all.stream().anyMatch(other -> isBetter(other, endpoint))) {
-                    endpoint.attempts.forEach(OpenAttempt::abandon);
+                    // On a slow link the probe waits behind a large response, which would start again elsewhere.
+                    endpoint.attempts.stream()
+                            .filter(attempt -> ticksSince(attempt.lastReceived()) >= SUSPECT_TICKS)
+                            .forEach(OpenAttempt::abandon);
                 }
             }
         }
@@ -114,7 +127,11 @@ final class Monitor {
     }
 
     private boolean isBetter(Endpoint other, Endpoint suspect) {
-        return other.lastPassedProbe - suspect.unconfirmedSince > 0 && !isSuspect(other) && other.isConnected();
+        Endpoint.PassedRead read = other.lastRead;
+        return read.answered() - suspect.unconfirmedSince > 0
+                && System.nanoTime() - suspect.unconfirmedSince > SLOWDOWN_MIN * read.nanos()
+                && !isSuspect(other)
+                && other.isConnected();
     }
 
     private long ticksSince(long time) {

@@ -4,10 +4,19 @@ import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
-/** Records whether an attempt reached a connection. A channel that ignores tracers counts as having sent it. */
+/**
+ * Records whether an attempt reached a connection, and when a part of a response last arrived. A channel that ignores tracers
+ * counts as having sent it.
+ */
 final class SendTracer extends ClientStreamTracer.Factory {
     volatile boolean attached;
     volatile boolean sent;
+    volatile long lastReceived = System.nanoTime();
+    private final Endpoint endpoint;
+
+    SendTracer(Endpoint endpoint) {
+        this.endpoint = endpoint;
+    }
 
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
@@ -16,6 +25,12 @@ final class SendTracer extends ClientStreamTracer.Factory {
             @Override
             public void streamCreated(Attributes transport, Metadata requestHeaders) {
                 sent = true;
+            }
+
+            @Override
+            public void inboundWireSize(long bytes) {
+                lastReceived = System.nanoTime();
+                endpoint.lastResponse = lastReceived;
             }
         };
     }
