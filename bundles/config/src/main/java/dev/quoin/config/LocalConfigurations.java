@@ -2,6 +2,7 @@ package dev.quoin.config;
 
 import dev.quoin.config.StateFile.Section;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
@@ -143,7 +144,9 @@ final class LocalConfigurations implements ConfigurationListener {
         if (local && !firstForce && !(value.force() && earlier.equals(text + replaced))) {
             return false;
         }
-        if (!found.equals(digest) || !digest.equals(present.get(MARK))) {
+        // Once for each value: the event of an update must not cause another, whatever Config Admin converts.
+        boolean otherForm = outcomes.get(pid) != Report.State.APPLIED && !sameForm(value.properties(), present);
+        if (otherForm || !found.equals(digest) || !digest.equals(present.get(MARK))) {
             Map<String, Object> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             properties.putAll(value.properties());
             properties.put(MARK, digest);
@@ -156,6 +159,16 @@ final class LocalConfigurations implements ConfigurationListener {
             forced.remove(pid);
         }
         return true;
+    }
+
+    /** A digest is the same for a single value, an array of any type and a collection. */
+    private static boolean sameForm(Map<String, Object> properties, Map<String, Object> present) {
+        return properties.entrySet().stream().allMatch(entry -> {
+            Object other = present.get(entry.getKey());
+            return entry.getValue() instanceof Collection
+                    ? other instanceof Collection
+                    : entry.getValue().getClass().isInstance(other);
+        });
     }
 
     /** Empty if the configuration was never updated; otherwise it has at least its PID. */

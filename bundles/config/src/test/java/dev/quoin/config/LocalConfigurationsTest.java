@@ -164,6 +164,20 @@ final class LocalConfigurationsTest {
     }
 
     @Test
+    void aValueThatChangesOnlyItsTypeIsApplied() {
+        put("'port:Integer': 1");
+        put("'port:Integer[]': [1]");
+        assertThat(port()).isEqualTo(new Integer[] {1});
+        put("'port:int[]': [1]");
+        assertThat(port()).isInstanceOf(int[].class);
+        put("'port:Collection<Integer>': [1]");
+        assertThat(port()).isEqualTo(List.of(1));
+        changedLocally();
+        put("'port:Collection<Integer>': [1] /* the same */");
+        assertThat(updates).isEqualTo(4);
+    }
+
+    @Test
     void theClustersValueReturnsWhenTheLocalOneIsDeleted() {
         loadFile(7);
         put("'port': 1");
