@@ -73,7 +73,7 @@ public final class SingletonCommand {
                 .toList()) {
             String key = entry.getKey().toStringUtf8();
             int slash = key.indexOf('/', prefix.length());
-            if (slash >= 0) {
+            if (slash > prefix.length()) {
                 List<Candidate> group =
                         groups.computeIfAbsent(key.substring(prefix.length(), slash), absent -> new ArrayList<>());
                 group.add(new Candidate(

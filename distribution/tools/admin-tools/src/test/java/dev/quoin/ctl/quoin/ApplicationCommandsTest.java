@@ -59,6 +59,8 @@ final class ApplicationCommandsTest {
                         "cron|leader|-|only|4",
                         "jobs|leader|-|old|2",
                         "jobs|candidate|-|new\\x1b|3");
+        assertThat(run("singleton list --prefix=/quoin/singleton"))
+                .containsExactly("No group has a candidate under /quoin/singleton");
         assertThat(run("singleton list -w json").get(0))
                 .startsWith(
                         "{\"groups\":{\"cron\":[{\"leader\":true,\"framework\":\"\",\"uuid\":\"only\",\"token\":4,");
