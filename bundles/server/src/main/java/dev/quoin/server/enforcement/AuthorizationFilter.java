@@ -79,11 +79,14 @@ public final class AuthorizationFilter implements AutoCloseable {
 
     /** Passes a reply to {@code serve} if the call is permitted, and fails the reply otherwise. */
     public <T> void admit(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
-        if (needsAuthenticator(call.caller())) {
-            logins.checkToken(
-                    store.state(), Authorizer.token(call.caller()), reply, () -> authorize(call, reply, serve));
+        afterAuthenticators(call.caller(), reply, () -> authorize(call, reply, serve));
+    }
+
+    private void afterAuthenticators(Caller caller, Reply<?> reply, Runnable next) {
+        if (needsAuthenticator(caller)) {
+            logins.checkToken(store.state(), Authorizer.token(caller), reply, next);
         } else {
-            authorize(call, reply, serve);
+            next.run();
         }
     }
 
@@ -233,15 +236,35 @@ public final class AuthorizationFilter implements AutoCloseable {
             serve.accept(checked);
             return;
         }
-        filters.check(request, checked, () -> {
-            // Not every write is checked in full when it is applied.
-            MemberException refusal = store.state() == state ? null : refusal(call);
+        boolean external = !call.caller().token().isEmpty() && logins.isExternal(Authorizer.token(call.caller()));
+        Runnable passed = () -> {
+            MemberException refusal = external ? endedLogin(call, request.user()) : null;
+            if (refusal == null && store.state() != state) {
+                // Not every write is checked in full when it is applied.
+                refusal = refusal(call);
+            }
             if (refusal == null) {
                 serve.accept(checked);
             } else {
                 reply.failed(refused(call, refusal));
             }
-        });
+        };
+        filters.check(request, checked, external ? () -> afterAuthenticators(call.caller(), reply, passed) : passed);
+    }
+
+    /**
+     * The refusal of a call whose login by an authenticator has ended while the filters held it, or null. A watcher's is {@code
+     * UNAVAILABLE}, so that its client logs in again and resumes it.
+     */
+    private @Nullable MemberException endedLogin(Call call, String filteredUser) {
+        String user = authorizer.identity(call.caller()).user();
+        if (!store.state().enabled() || (!user.isEmpty() && user.equals(filteredUser))) {
+            return null;
+        }
+        return call.method().equals("Watch")
+                ? new MemberException(
+                        EtcdError.Code.UNAVAILABLE, EtcdError.INVALID_AUTH_TOKEN.text() + ": the login has expired")
+                : new MemberException(EtcdError.INVALID_AUTH_TOKEN);
     }
 
     /** The request as filters see it. Null if it bypasses them: a local call, or root's access to the filter settings. */
