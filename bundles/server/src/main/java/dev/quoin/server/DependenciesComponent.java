@@ -19,6 +19,7 @@ import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.filter.FilterChain;
+import dev.quoin.server.filter.FrameworkBundles;
 import dev.quoin.server.login.Authenticators;
 import dev.quoin.server.loop.ThreadExecutors;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class DependenciesComponent {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final FilterChain filters;
-    private final Authenticators authenticators = new Authenticators(new ThreadExecutors());
+    private final Authenticators authenticators;
     private final MemberDependencies dependencies;
 
     @Activate
@@ -65,8 +66,9 @@ public final class DependenciesComponent {
                     @Nullable
                     AuthStores auth) {
         StartConditions conditions = StartConditions.of(context);
-        filters = FilterChain.inFramework(
-                context, () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED), new ThreadExecutors(), meters);
+        FrameworkBundles bundles = new FrameworkBundles(context, () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED));
+        filters = FilterChain.inFramework(bundles, new ThreadExecutors(), meters);
+        authenticators = new Authenticators(new ThreadExecutors(), bundles::updating);
         dependencies = new MemberDependencies(
                 rafts,
                 logs,

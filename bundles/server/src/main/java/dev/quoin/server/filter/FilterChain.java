@@ -10,8 +10,6 @@ import dev.quoin.server.filter.FilterTable.Link;
 import dev.quoin.server.loop.MemberExecutors;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,10 +46,9 @@ public final class FilterChain implements AutoCloseable {
                         .count());
     }
 
-    /** For a member in a framework. {@code bundlesStarted} is false while the launcher starts or refreshes bundles. */
-    public static FilterChain inFramework(
-            BundleContext context, BooleanSupplier bundlesStarted, MemberExecutors executors, Meters meters) {
-        return new FilterChain(executors, new FrameworkBundles(context, bundlesStarted), meters);
+    /** For a member in a framework. */
+    public static FilterChain inFramework(FrameworkBundles bundles, MemberExecutors executors, Meters meters) {
+        return new FilterChain(executors, bundles, meters);
     }
 
     /** Adds a filter with the properties of its service, or takes the changed properties of a known one. */

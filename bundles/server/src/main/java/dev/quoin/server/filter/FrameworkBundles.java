@@ -28,14 +28,14 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
  * <p>A container's {@code update} and {@code refresh} leave a bundle persistently started, and its {@code stop} does not. Quoin's
  * own commands stop a bundle transiently in both cases, so {@link Absence} tells them apart.
  */
-final class FrameworkBundles implements FilterBundles {
+public final class FrameworkBundles implements FilterBundles {
     private static final String FILTER = RequestFilter.class.getName();
 
     private final BundleContext context;
     private final BooleanSupplier bundlesStarted;
 
     /** @param bundlesStarted false while the launcher starts or refreshes bundles, {@code operations} possibly among them */
-    FrameworkBundles(BundleContext context, BooleanSupplier bundlesStarted) {
+    public FrameworkBundles(BundleContext context, BooleanSupplier bundlesStarted) {
         this.context = context;
         this.bundlesStarted = bundlesStarted;
     }

@@ -65,10 +65,12 @@ final class AuthenticatorRunner implements AutoCloseable {
     CompletableFuture<Optional<Grant>> ask(Credentials credentials) {
         Call call = new Call(new CompletableFuture<>(), ticks.get() + TICKS_MAX);
         open.put(call, credentials);
-        if (allThreadsHang()) {
+        if (closed) {
+            fail(call, unavailable("has stopped"));
+        } else if (allThreadsHang()) {
             fail(call, unavailable("did not answer in time"));
         } else if (!pool.execute(() -> run(call))) {
-            fail(call, closed ? unavailable("has stopped") : new MemberException(EtcdError.TOO_MANY_REQUESTS));
+            fail(call, closed ? unavailable("has stopped") : overflow());
         }
         return call.answer;
     }
@@ -133,6 +135,11 @@ final class AuthenticatorRunner implements AutoCloseable {
         if (open.remove(call) != null) {
             call.answer.completeExceptionally(failure);
         }
+    }
+
+    /** Not etcd's {@code too many requests}: on its code and on its text, clients give up the watches that they are resuming. */
+    static MemberException overflow() {
+        return new MemberException(EtcdError.Code.UNAVAILABLE, "etcdserver: too many requests wait for authenticators");
     }
 
     private MemberException unavailable(String reason) {

@@ -180,7 +180,7 @@ public final class ExternalLogins implements AutoCloseable {
             return true;
         }
         waiting.decrementAndGet();
-        reply.failed(new MemberException(EtcdError.TOO_MANY_REQUESTS));
+        reply.failed(AuthenticatorRunner.overflow());
         return false;
     }
 

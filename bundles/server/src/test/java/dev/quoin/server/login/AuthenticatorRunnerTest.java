@@ -60,7 +60,8 @@ class AuthenticatorRunnerTest {
                     .toList();
             Await.until("all threads", () -> entered.get() == AuthenticatorRunner.THREADS);
             assertThat(calls).noneMatch(CompletableFuture::isDone);
-            assertThatThrownBy(runner.ask(token)::join).hasMessageContaining("too many requests");
+            assertThatThrownBy(runner.ask(token)::join)
+                    .hasMessageContaining("too many requests wait for authenticators");
 
             time.pass(Duration.ofSeconds(6));
             assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);

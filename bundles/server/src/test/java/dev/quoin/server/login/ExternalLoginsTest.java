@@ -33,7 +33,8 @@ class ExternalLoginsTest {
 
     private final ManualClock clock = new ManualClock();
     private final ManualExecutors executors = new ManualExecutors(clock);
-    private final Authenticators authenticators = new Authenticators(executors);
+    private boolean updating;
+    private final Authenticators authenticators = new Authenticators(executors, () -> updating);
     private final MemoryBudget budget = new MemoryBudget(8 << 20);
     private final MapStore store = new MapStore();
     private final List<String> asked = new ArrayList<>();
@@ -133,6 +134,29 @@ class ExternalLoginsTest {
     }
 
     @Test
+    void whileAnAuthenticatorIsUpdatedItsCallersAreToldToTryAgain() {
+        use("of:alice");
+        updating = true;
+        authenticators.remove(FIRST);
+        assertThat(logins.hasAuthenticators()).isTrue();
+        assertThat(logins.identify(auth.state(), "of:alice")).isNull();
+        assertThat(use("of:alice").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
+
+        authenticators.put(byName, Map.of("service.id", 2L));
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+        assertThat(use("other").response()).isEmpty();
+    }
+
+    @Test
+    void anAuthenticatorThatAnUpdateDoesNotBringBackIsGone() {
+        updating = true;
+        authenticators.remove(FIRST);
+        updating = false;
+        assertThat(logins.hasAuthenticators()).isFalse();
+        assertThat(use("of:alice").response()).isEmpty();
+    }
+
+    @Test
     void oneThatThrowsAcceptsNothingAndTheNextIsStillAsked() {
         authenticators.put(broken, Map.of("service.id", 2L, "service.ranking", 1));
         assertThat(use("of:alice").response()).isEqualTo("alice");
@@ -163,7 +187,7 @@ class ExternalLoginsTest {
         for (int i = 0; i < ExternalLogins.WAITING_MAX; i++) {
             waiting.add(use("of:alice"));
         }
-        assertThat(use("of:alice").failure()).isEqualTo(EtcdError.TOO_MANY_REQUESTS.text());
+        assertThat(use("of:alice").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
 
         executors.freePools();
         assertThat(waiting).allMatch(reply -> "alice".equals(reply.response()));
