@@ -3,7 +3,7 @@ package dev.quoin.itests.support;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** The distribution under test. Its build has made the archive of classes that an installation has. */
+/** The distribution under test. Its build has made the class cache that an installation has. */
 public final class Distribution {
 
     public static final Path HOME =

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * The launcher's {@code InProcessMember} in the test's JVM, as a {@link Process}: destroying it stops its framework in order. Its
  * exit status is 0, or 1 if it failed to start or to stop.
  *
- * <p>The bundles are on the launcher's class path, as they are in {@code bin/etcd} with a class archive. A class loader has one
+ * <p>The bundles are on the launcher's class path, as they are in {@code bin/etcd} with a class cache. A class loader has one
  * member at a time and is reused for the next, whose classes are then loaded and compiled already.
  */
 final class EmbeddedMember extends Process {

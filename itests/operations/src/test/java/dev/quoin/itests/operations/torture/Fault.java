@@ -5,7 +5,7 @@ package dev.quoin.itests.operations.torture;
  *
  * @param member its index, or {@link #LEADER}
  * @param bundle the symbolic name, for an update or a stop
- * @param choice decides what is left open: the class archive of a new process, or the next engine
+ * @param choice decides what is left open: the class cache of a new process, or the next engine
  */
 record Fault(Kind kind, int member, String bundle, boolean choice) {
     static final int LEADER = -1;
@@ -28,11 +28,11 @@ record Fault(Kind kind, int member, String bundle, boolean choice) {
 
     String describe(Node node) {
         String who = node + (member == LEADER ? " (the leader)" : "");
-        String archive = ", restart " + (choice ? "with" : "without") + " the class archive";
+        String cache = ", restart " + (choice ? "with" : "without") + " the class cache";
         return switch (kind) {
-            case KILL_ALL -> "kill -9 all members" + archive + ", " + who + " alone at first";
-            case KILL -> "kill -9 " + who + archive;
-            case RESTART -> "SIGTERM " + who + archive;
+            case KILL_ALL -> "kill -9 all members" + cache + ", " + who + " alone at first";
+            case KILL -> "kill -9 " + who + cache;
+            case RESTART -> "SIGTERM " + who + cache;
             case UPDATE -> "update " + bundle + " on " + who;
             case STOP -> "stop and start " + bundle + " on " + who;
             case SWITCH_ENGINE -> "switch the engine of " + who;

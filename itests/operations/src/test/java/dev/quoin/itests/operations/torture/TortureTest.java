@@ -155,7 +155,7 @@ final class TortureTest {
 
     private void requireClassArchive() {
         if (!nodes.get(1).usesClassArchive()) {
-            String advice = "the distribution has no class archive: run its bin/share-classes";
+            String advice = "the distribution has no class cache: run its bin/share-classes";
             assertThat(Plan.FULL).as(advice).isFalse();
             Journal.show(advice);
         }
