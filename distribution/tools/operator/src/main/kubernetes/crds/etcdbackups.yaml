@@ -60,7 +60,7 @@ spec:
                   continuous:
                     description: Archive the log below the path, with a base snapshot every backupIntervalInSecond (default 86400).
                     type: boolean
-                  retentionInSecond: {type: integer, description: How far back a continuous backup reaches. Default 604800.}
+                  retentionInSecond: {type: integer, description: How far back a continuous backup reaches. By default as far as its archive says; 604800 for a new one.}
                   acceptCluster:
                     description: The ID of a cluster that may continue another's archive. Not needed after a restore of the same EtcdCluster.
                     type: string

@@ -82,10 +82,9 @@ record BackupSpec(
         if (policy.number("maxBackups", BACKUPS_MAX) > 0) {
             throw policy.invalid("maxBackups", "does not apply to a continuous backup; use retentionInSecond");
         }
-        Archiver.Settings defaults = Archiver.Settings.DEFAULTS;
         return new Archiver.Settings(
-                interval.isZero() ? defaults.baseInterval() : interval,
-                retention == 0 ? defaults.retention() : Duration.ofSeconds(retention),
+                interval.isZero() ? Archiver.Settings.DEFAULTS.baseInterval() : interval,
+                retention == 0 ? null : Duration.ofSeconds(retention),
                 cluster.isEmpty() ? 0 : Long.parseUnsignedLong(cluster, 16));
     }
 

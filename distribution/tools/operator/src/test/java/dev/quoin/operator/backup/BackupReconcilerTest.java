@@ -317,6 +317,16 @@ final class BackupReconcilerTest {
     }
 
     @Test
+    void continuousBackupWithoutARetentionLeavesThatOfItsArchive() throws Exception {
+        create("kept", "{continuous: true}");
+        create("set", "{continuous: true, retentionInSecond: 60}");
+        assertThat(BackupSpec.parse(read("kept").getSpec()).continuous().retention())
+                .isNull();
+        assertThat(BackupSpec.parse(read("set").getSpec()).continuous().retention())
+                .hasSeconds(60);
+    }
+
+    @Test
     void continuousBackupSaysThatEtcdCannotServeIt() {
         create("b", "{continuous: true}");
         BackupReconciler operator = reconciler();
