@@ -288,8 +288,9 @@ class ConsoleFlowsTest {
 
         data.limit("set", "--for-user=reader", "--watchers=1");
         try {
-            visit("keys?prefix=/granted/&key=/app/watched/key");
-            browser.awaitText("#detail", "Live updates have stopped", "is limited to 1 watchers");
+            // Three watchers, because one with a start revision is admitted up to twice the limit.
+            visit("keys?prefix=/granted/&key=/app/watched/key&watch=yes&under=/granted/");
+            browser.awaitText("main", "Live updates have stopped", "is limited to 1 watchers");
             data.put("/app/watched/key", "second");
         } finally {
             data.limit("remove", "--for-user=reader");
