@@ -71,9 +71,9 @@ public final class Members {
         return Program.run(builder, "");
     }
 
-    /** How many class loaders of bundles the process has, after a collection. */
+    /** How many class loaders of bundles the process has. The histogram forces a full collection, and GC.run only a concurrent one. */
     static long bundleLoaders(Server member) throws IOException {
-        Program.output("jcmd", member.pid(), "GC.run");
+        Program.output("jcmd", member.pid(), "GC.class_histogram");
         return Program.output("jcmd", member.pid(), "VM.classloader_stats")
                 .lines()
                 .filter(line -> line.contains("BundleClassLoader"))
