@@ -86,8 +86,8 @@ final class OperationsWiring implements AutoCloseable {
             OperationsConfig config) {
         this.context = context;
         this.launcher = new Launcher(context);
-        Overrides overrides = new Overrides(path(context, OVERRIDES));
         AddedBundles added = new AddedBundles(path(context, ADDED));
+        Overrides overrides = new Overrides(path(context, OVERRIDES), added);
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
         ComponentStates componentStates = new ComponentStates(runtime, context);

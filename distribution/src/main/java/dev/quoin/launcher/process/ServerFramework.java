@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -72,7 +73,7 @@ public final class ServerFramework {
     private final CompletableFuture<String> retirement = new CompletableFuture<>();
     private final Serving serving = new Serving(failure::complete);
     private final StartOrder order = new StartOrder();
-    private final Updates updates;
+    private final @Nullable String updatesDirectory;
     private final AddedBundles added;
     private final ClassPathBundles classPath;
     private Consumer<String> warnings = warning -> {};
@@ -89,7 +90,7 @@ public final class ServerFramework {
             Path home, Framework framework, Map<String, String> properties, ClassPathBundles classPath) {
         this.home = home;
         this.framework = framework;
-        this.updates = new Updates(properties.get(FrameworkFacts.UPDATES));
+        this.updatesDirectory = properties.get(FrameworkFacts.UPDATES);
         this.added = new AddedBundles(properties.get(FrameworkFacts.BUNDLES), warning -> warnings.accept(warning));
         this.classPath = classPath;
     }
@@ -193,10 +194,12 @@ public final class ServerFramework {
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
             context.addServiceListener(
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
+            Updates updates = new Updates(updatesDirectory);
             for (BundleEntry entry : bundles) {
-                install(context, entry);
+                install(context, entry, updates);
             }
             added.install(context, updates).forEach(bundle -> order.add(bundle, AddedBundles.START_LEVEL));
+            updates.warnOfUnused(warnings);
             List<Bundle> installed = order.bundles();
             check.check(installed);
             framework.start();
@@ -271,7 +274,7 @@ public final class ServerFramework {
                 Consumer.class.getName(), taker, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, role)));
     }
 
-    private void install(BundleContext context, BundleEntry entry) throws Refusal {
+    private void install(BundleContext context, BundleEntry entry, Updates updates) throws Refusal {
         Path jar =
                 entry.url().startsWith("file:") ? Path.of(URI.create(entry.url())) : FeatureList.jar(home, entry.url());
         if (!added.isUninstalled(jar)) {

@@ -25,6 +25,8 @@ public final class AddedBundles {
     /** The start level of the client APIs. */
     public static final int START_LEVEL = 30;
 
+    private static final String UNINSTALLED = ".uninstalled";
+
     private final @Nullable Path directory;
     private final Consumer<String> warnings;
     private final List<Bundle> installed = new ArrayList<>();
@@ -35,16 +37,23 @@ public final class AddedBundles {
         this.warnings = warnings;
     }
 
-    /** Whether a jar of the distribution is to be left out. */
-    public boolean isUninstalled(Path jar) {
-        return directory != null && Files.exists(directory.resolve(jar.getFileName() + ".uninstalled"));
+    /** Whether a jar of the distribution is to be left out. That holds for every version of it, so that an upgrade keeps it out. */
+    public boolean isUninstalled(Path jar) throws Refusal {
+        String artifact = withoutVersion(String.valueOf(jar.getFileName()));
+        return files(directory, ".jar" + UNINSTALLED).stream()
+                .anyMatch(marker ->
+                        withoutVersion(String.valueOf(marker.getFileName())).equals(artifact));
+    }
+
+    private static String withoutVersion(String fileName) {
+        return fileName.replaceFirst("(-\\d+\\.\\d.*)?\\.jar(\\.uninstalled)?$", "");
     }
 
     /** Installs the jars. The distribution's bundles must be installed before: they take precedence. */
     public List<Bundle> install(BundleContext context, Updates updates) throws Refusal {
-        for (Path jar : jars()) {
+        for (Path jar : jars(directory)) {
             try {
-                Bundle bundle = updates.install(context, jar, jar.toUri().toString());
+                Bundle bundle = updates.installAdded(context, jar);
                 if (isDuplicate(context, bundle)) {
                     updates.installed().remove(bundle);
                     bundle.uninstall();
@@ -52,6 +61,7 @@ public final class AddedBundles {
                             + " is already installed; delete the file");
                 } else {
                     installed.add(bundle);
+                    warnOfEarlierRelease(context, bundle, jar);
                 }
             } catch (Refusal | BundleException e) {
                 warnings.accept("ignoring " + jar + ": " + e.getMessage());
@@ -60,12 +70,29 @@ public final class AddedBundles {
         return installed;
     }
 
-    private List<Path> jars() throws Refusal {
+    /** One of Quoin's own bundles that was installed by command is not replaced by an upgrade. */
+    private void warnOfEarlierRelease(BundleContext context, Bundle bundle, Path jar) {
+        boolean earlier = String.valueOf(bundle.getSymbolicName()).startsWith("dev.quoin.")
+                && Arrays.stream(context.getBundles())
+                        .anyMatch(api -> "dev.quoin.api".equals(api.getSymbolicName())
+                                && api.getVersion().compareTo(bundle.getVersion()) > 0);
+        if (earlier) {
+            warnings.accept(jar + " has the version " + bundle.getVersion()
+                    + " and lacks the fixes of this release; replace it with quoin bundle update");
+        }
+    }
+
+    /** The jars in a directory, which may be null or nonexistent. */
+    static List<Path> jars(@Nullable Path directory) throws Refusal {
+        return files(directory, ".jar");
+    }
+
+    private static List<Path> files(@Nullable Path directory, String suffix) throws Refusal {
         if (directory == null || !Files.isDirectory(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".jar"))
+            return files.filter(file -> file.toString().endsWith(suffix))
                     .filter(file -> !String.valueOf(file.getFileName()).startsWith("."))
                     .sorted()
                     .toList();

@@ -6,25 +6,35 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 
 /**
- * Installs bundles, preferring the jars in the member's directory of updates. Such a jar has the file name of the
- * distribution's jar, including the version, so it does not apply to another release. The bundle's location remains the
- * distribution's jar, so that the update can be reverted.
+ * Installs bundles, preferring the jars in the member's directory of updates, which the bundle {@code operations} writes. The
+ * bundle's location remains the original jar, so that the update can be reverted.
+ *
+ * <p>The update of the distribution's {@code NAME.jar} is {@code NAME.replaces-<SHA-256 of that jar>.jar}, so it applies to no
+ * other build. An update that does not apply stays where it is, for a return to the build that it was made on.
  */
 public final class Updates {
-    private final @Nullable Path directory;
+    private static final String REPLACES = ".replaces-";
+
+    private final Set<Path> unused = new TreeSet<>();
     private final List<Bundle> installed = new ArrayList<>();
 
     /** @param directory null or nonexistent if there are no updates */
-    public Updates(@Nullable String directory) {
-        this.directory = directory == null ? null : Path.of(directory);
+    public Updates(@Nullable String directory) throws Refusal {
+        unused.addAll(AddedBundles.jars(directory == null ? null : Path.of(directory)));
     }
 
     /** The bundles that were installed from an updated jar. */
@@ -32,13 +42,35 @@ public final class Updates {
         return installed;
     }
 
+    /** Installs a jar of the distribution. */
     public Bundle install(BundleContext context, Path jar, String location) throws Refusal {
         if (!Files.isReadable(jar)) {
             throw new Refusal(Form.FATAL, "bundle of a chosen feature is missing: " + jar);
         }
-        Path update = directory == null ? null : directory.resolve(jar.getFileName());
+        String prefix = String.valueOf(jar.getFileName()).replaceFirst("\\.jar$", "") + REPLACES;
+        boolean candidates = unused.stream().anyMatch(file -> name(file).startsWith(prefix));
+        return install(context, jar, location, candidates ? take(prefix + sha256(jar) + ".jar") : null);
+    }
+
+    /** Installs a jar that was added by command. It does not change with the distribution, so its update has the same name. */
+    Bundle installAdded(BundleContext context, Path jar) throws Refusal {
+        return install(context, jar, jar.toUri().toString(), take(name(jar)));
+    }
+
+    /** Reports the updates that replace none of the jars installed so far. */
+    public void warnOfUnused(Consumer<String> warnings) {
+        for (Path update : unused) {
+            String reason = name(update).contains(REPLACES)
+                    ? "the jar that it replaced has changed, or is not among the chosen features"
+                    : "it does not record the jar that it replaced";
+            warnings.accept("the bundle update " + update + " is set aside: " + reason
+                    + "; if it is still needed, repeat it with quoin bundle update, and then delete the file");
+        }
+    }
+
+    private Bundle install(BundleContext context, Path jar, String location, @Nullable Path update) throws Refusal {
         try {
-            if (update == null || !Files.exists(update)) {
+            if (update == null) {
                 return context.installBundle(location);
             }
             try (InputStream in = Files.newInputStream(update)) {
@@ -49,8 +81,30 @@ public final class Updates {
         } catch (BundleException | IOException e) {
             throw new Refusal(
                     Form.FATAL,
-                    "bundle cannot be installed: " + (update == null || !Files.exists(update) ? jar : cure(update))
-                            + ": " + e.getMessage());
+                    "bundle cannot be installed: " + (update == null ? jar : cure(update)) + ": " + e.getMessage());
+        }
+    }
+
+    private @Nullable Path take(String name) {
+        Path update = unused.stream()
+                .filter(file -> name(file).equals(name))
+                .findFirst()
+                .orElse(null);
+        if (update != null) {
+            unused.remove(update);
+        }
+        return update;
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+
+    private static String sha256(Path jar) throws Refusal {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar)));
+        } catch (IOException | NoSuchAlgorithmException e) {
+            throw new Refusal(Form.FATAL, "cannot read " + jar + ": " + e);
         }
     }
 

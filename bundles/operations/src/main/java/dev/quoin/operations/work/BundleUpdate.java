@@ -100,7 +100,7 @@ public final class BundleUpdate {
             return end;
         } finally {
             if (!done && staged != null) {
-                tools.overrides.discard(target, staged);
+                tools.overrides.discard(staged);
             }
             tools.missing.replacing(false);
             tools.missing.look();

@@ -2,41 +2,79 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Objects;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
 /**
- * The directory of updated jars, which take precedence over the distribution's. Each has the file name of the jar that
- * it overrides, including the version, so that it no longer applies after an upgrade of the distribution.
+ * The directory of updated jars, which the launcher prefers to the original ones. The update of the distribution's {@code NAME.jar}
+ * is {@code NAME.replaces-<SHA-256 of that jar>.jar}, so it no longer applies after an upgrade of the distribution. The update of
+ * a jar that was added by command has that jar's name.
  */
 public final class Overrides {
     private static final String STAGED = ".new";
+    private static final String REPLACES = ".replaces-";
 
     private final @Nullable Path directory;
+    private final AddedBundles added;
+
+    /** By location. An entry stays, because the bundle still runs the jar that was hashed when an upgrade replaces the file. */
+    private final Map<String, String> hashes = new ConcurrentHashMap<>();
 
     /** @param directory null in a container, which persists updates itself */
-    public Overrides(@Nullable Path directory) {
+    public Overrides(@Nullable Path directory, AddedBundles added) {
         this.directory = directory;
+        this.added = added;
     }
 
     /** A bundle's override jar, if there is one. */
     public Optional<Path> of(Bundle bundle) {
-        Path place = place(bundle);
-        return place != null && Files.exists(place) ? Optional.of(place) : Optional.empty();
+        if (directory == null || !Files.isDirectory(directory)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.ofNullable(place(bundle)).filter(Files::exists);
+        } catch (OperationException originalIsGone) {
+            return Optional.empty();
+        }
     }
 
     /** The path of a bundle's override jar, whether or not it exists; null in a container. */
-    public @Nullable Path place(Bundle bundle) {
+    public @Nullable Path place(Bundle bundle) throws OperationException {
         if (directory == null) {
             return null;
         }
-        String location = bundle.getLocation();
-        return directory.resolve(location.substring(location.lastIndexOf('/') + 1));
+        String location = bundle.getLocation().replaceFirst("^reference:", "");
+        String name = location.substring(location.lastIndexOf('/') + 1);
+        if (added.contains(bundle) || !location.startsWith("file:")) {
+            return directory.resolve(name);
+        }
+        return directory.resolve(name.replaceFirst("\\.jar$", "") + REPLACES + sha256(location) + ".jar");
+    }
+
+    private String sha256(String location) throws OperationException {
+        String hash = hashes.get(location);
+        if (hash == null) {
+            Path jar = Path.of(URI.create(location));
+            try {
+                hash = HexFormat.of()
+                        .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar)));
+            } catch (IOException | NoSuchAlgorithmException e) {
+                throw new OperationException(
+                        "cannot read " + jar + ": " + e, "If the distribution was replaced, restart the member.", e);
+            }
+            hashes.put(location, hash);
+        }
+        return hash;
     }
 
     /** Copies a jar into the directory under a temporary name, and syncs it. It has no effect until {@link #keep}. */
@@ -75,9 +113,8 @@ public final class Overrides {
     }
 
     /** Deletes a staged jar after a failed update. */
-    public void discard(Bundle bundle, Path staged) {
-        Path place = place(bundle);
-        if (place == null || !Objects.equals(staged.getParent(), directory)) {
+    public void discard(Path staged) {
+        if (directory == null || !directory.equals(staged.getParent())) {
             return;
         }
         try {

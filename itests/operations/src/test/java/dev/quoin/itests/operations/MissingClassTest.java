@@ -105,9 +105,9 @@ final class MissingClassTest {
 
         Await.that("the process ends").until(() -> !member.isAlive());
         assertThat(member.log()).containsPattern("the member failed.*NoClassDefFoundError.*" + lost);
-        Files.delete(member.data()
-                .resolve("quoin.updates")
-                .resolve(Repacked.original(bundle).getFileName()));
+        try (var updates = Files.newDirectoryStream(member.data().resolve("quoin.updates"), bundle + "-*.jar")) {
+            Files.delete(updates.iterator().next());
+        }
         member.restart();
         assertThat(member.tryPrint("get", "k")).contains("kept");
     }
