@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>server</artifactId>
+  <name>Quoin server</name>
+  <description>One member: proposes, persists, replicates, applies and answers</description>
 
   <dependencies>
     <dependency>
@@ -144,6 +146,12 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- What the tests of whole members elsewhere need of the packages inside (classifier tests) -->

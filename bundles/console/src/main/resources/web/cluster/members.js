@@ -4,6 +4,18 @@ import { total } from "../metrics.js";
 
 export const nameOf = (member) => member.name || member.id;
 
+/** This member's release of Quoin, or the one that a peer announced to it. */
+function releaseOf(member, samples) {
+  const name = member.self ? "quoin_server_release" : "quoin_network_peer_release";
+  const found = samples.find(
+    (sample) =>
+      sample.name === name && sample.value > 0 && (member.self || sample.labels.includes(`Remote="${member.id}"`)),
+  );
+  const release = found && /release="([^"]+)"/.exec(found.labels);
+  if (!release) return "";
+  return release[1] === "etcd" ? "etcd" : `Quoin ${release[1]}`;
+}
+
 /** Adds what this member knows of each: itself from its own status, the others from its peer connections. */
 export function describeMembers(members, status, samples) {
   const isPeer = (id) => (sample) =>
@@ -11,6 +23,7 @@ export function describeMembers(members, status, samples) {
   for (const member of members) {
     member.leader = member.id === status.leader;
     member.self = member.id === status.id;
+    member.release = releaseOf(member, samples);
     if (member.self && member.error) {
       const { applied, committed, version } = status;
       const quota = total(samples, "etcd_server_quota_backend_bytes");
@@ -43,7 +56,7 @@ export function memberTable(members, controls) {
   const memberRow = (member) => [
     [h("div", {}, nameOf(member), member.self && " (this)"), h("small", { class: "muted" }, member.id)],
     role(member),
-    member.version || "–",
+    [h("div", {}, member.version || "–"), h("small", { class: "muted" }, member.release)],
     member.urls.join(", ") || "–",
     member.lag === null ? "–" : count(member.lag),
     storage(member),

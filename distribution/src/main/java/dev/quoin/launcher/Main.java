@@ -86,6 +86,8 @@ public final class Main {
                             plan.settings(),
                             "etcd-version",
                             plan.settings().level().announced(),
+                            "quoin-release",
+                            Build.release(),
                             "revision",
                             Build.revision(),
                             "java-version",

@@ -75,6 +75,7 @@ final class BackgroundTasks implements AutoCloseable {
         } else {
             ticker.every(SWEEP_MILLIS, requests.auth::pollPeers);
         }
+        ticker.every(SWEEP_MILLIS, requests.protocols::pollConnected);
         ticker.every(VERSION_MILLIS, events::monitorVersion);
         integrity.start(ticker);
         SpaceWatch space = new SpaceWatch(

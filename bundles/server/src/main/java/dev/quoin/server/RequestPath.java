@@ -32,6 +32,7 @@ import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.membership.Reconfiguration;
+import dev.quoin.server.membership.Releases;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.request.CaughtUp;
@@ -84,6 +85,7 @@ final class RequestPath {
     final V2Service v2;
     final AppendTraffic traffic;
     final ProtocolVersions protocols;
+    private final Releases releases;
     final AuthCalls auth;
     final AuthorizationFilter filter;
     final MemberRequests offered;
@@ -141,8 +143,9 @@ final class RequestPath {
                 meters);
         MemberInquiry inquiry =
                 new MemberInquiry(peers.requests(), headers.clusterId(), Duration.ofMillis(timeoutMillis));
+        releases = new Releases(meters);
         protocols = new ProtocolVersions(
-                headers.memberId(), membership, inquiry, peers.transport()::activeSince, clock::nanos);
+                headers.memberId(), membership, inquiry, peers.transport()::activeSince, clock::nanos, releases);
         auth = authCalls(dependencies, level, state, headers);
         conditions = new Conditions(
                 headers.memberId(),
@@ -276,6 +279,7 @@ final class RequestPath {
         proposals.stopped();
         auth.close();
         filter.close();
+        releases.retain(id -> false);
         workers.close();
     }
 }

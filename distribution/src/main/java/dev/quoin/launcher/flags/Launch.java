@@ -87,7 +87,7 @@ public final class Launch {
         }
         if (settings.isOn("version")) {
             new Environment(variables, settings, log).applyLevel();
-            out.print(Usage.version(settings.level(), Build.revision()));
+            out.print(Usage.version(settings.level(), Build.release(), Build.revision()));
             return false;
         }
         String file = settings.text("config-file");

@@ -96,7 +96,7 @@ final class Usage {
     }
 
     /** Four lines, as etcd prints them. The line for Go's version names Java instead. */
-    static String version(Level level, String revision) {
+    static String version(Level level, String release, String revision) {
         String architecture =
                 switch (System.getProperty("os.arch", "")) {
                     case "x86_64" -> "amd64";
@@ -109,7 +109,7 @@ final class Usage {
                         Arrays.asList(
                                 "etcd Version: " + level.announced(),
                                 "Git SHA: " + revision,
-                                "Go Version: none (Quoin on Java "
+                                "Go Version: none (Quoin " + release + " on Java "
                                         + Runtime.version().feature() + ")",
                                 "Go OS/Arch: " + system.replaceAll("[^a-z].*", "") + "/" + architecture))
                 + "\n";

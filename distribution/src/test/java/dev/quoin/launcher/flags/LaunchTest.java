@@ -26,7 +26,9 @@ class LaunchTest {
                 : Launched.with(directory, "--version", "--compatibility-level=" + level);
         assertThat(launched.status()).isZero();
         assertThat(launched.out().lines()).hasSize(4).first().isEqualTo("etcd Version: " + version);
-        assertThat(launched.out()).contains("\nGit SHA: ", "\nGo Version: ", "\nGo OS/Arch: ");
+        assertThat(launched.out())
+                .contains("\nGit SHA: ", "\nGo Version: ", "\nGo OS/Arch: ")
+                .containsPattern("\\(Quoin \\d+\\.\\d+\\.\\d+");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.quoin.server.apply.AppliedHashes.Applied;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.ProtocolVersions;
+import dev.quoin.server.membership.Releases;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -70,7 +71,11 @@ public final class QuoinHandlers {
             Responses.refuse(
                     responder,
                     400,
-                    Map.of(ProtocolVersions.HEADER, Integer.toString(ProtocolVersions.CURRENT)),
+                    Map.of(
+                            ProtocolVersions.HEADER,
+                            Integer.toString(ProtocolVersions.CURRENT),
+                            Releases.HEADER,
+                            Releases.OWN),
                     "index is not a positive number");
             return;
         }

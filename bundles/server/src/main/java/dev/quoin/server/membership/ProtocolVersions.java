@@ -38,6 +38,7 @@ public final class ProtocolVersions {
     private final MemberInquiry inquiry;
     private final LongUnaryOperator activeSince;
     private final LongSupplier nanos;
+    private final Releases releases;
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final Set<Long> asking = ConcurrentHashMap.newKeySet();
 
@@ -50,7 +51,9 @@ public final class ProtocolVersions {
             Membership membership,
             MemberInquiry inquiry,
             LongUnaryOperator activeSince,
-            LongSupplier nanos) {
+            LongSupplier nanos,
+            Releases releases) {
+        this.releases = releases;
         this.nanos = nanos;
         this.activeSince = activeSince;
         this.self = self;
@@ -70,6 +73,16 @@ public final class ProtocolVersions {
 
     /** Asks a member when it connects, and then once a second while it is silent or speaks {@link #FIRST}. Does not block. */
     public void poll() {
+        poll(true);
+    }
+
+    /** Like {@link #poll}, but leaves out the members that are not connected. */
+    public void pollConnected() {
+        poll(false);
+    }
+
+    private void poll(boolean unconnectedToo) {
+        releases.retain(id -> membership.members().stream().anyMatch(member -> member.id() == id));
         for (ClusterMember member : membership.members()) {
             long id = member.id();
             long since = activeSince.applyAsLong(id);
@@ -78,8 +91,8 @@ public final class ProtocolVersions {
             boolean due = last == null
                     || last.activeSince() != since
                     || (!last.settled() && now - last.askedAt() >= RETRY_NANOS);
-            if (id != self && due && asking.add(id)) {
-                var unused = inquiry.ask(member, QUESTION, (url, response, failure) -> announced(response))
+            if (id != self && due && (since != 0 || unconnectedToo) && asking.add(id)) {
+                var unused = inquiry.ask(member, QUESTION, (url, response, failure) -> read(id, response))
                         .thenAccept(answer -> {
                             int version = answer.orElseGet(() -> lastVersion(id));
                             peers.put(id, new Peer(version, answer.isPresent() && version != FIRST, since, now));
@@ -87,6 +100,14 @@ public final class ProtocolVersions {
                         });
             }
         }
+    }
+
+    private Optional<Integer> read(long id, @Nullable PeerResponse response) {
+        Optional<Integer> version = announced(response);
+        if (response != null && version.isPresent()) {
+            releases.answered(id, response);
+        }
+        return version;
     }
 
     /** Empty for any other status, which a member that is starting or stopping may give. */

@@ -3,6 +3,7 @@ package dev.quoin.server.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import java.net.URL;
@@ -14,13 +15,15 @@ class ProtocolVersionsTest {
     private static final String URL = "http://p:2";
 
     private long seconds;
+    private final CountedMeters meters = new CountedMeters();
     private final FakePeers peers = new FakePeers();
     private final ProtocolVersions protocols = new ProtocolVersions(
             1,
             new FakeMembers().voters(1, 2).membership,
             new MemberInquiry(peers, 0xabc, Duration.ofSeconds(1)),
             peers::activeSince,
-            () -> seconds * 1_000_000_000);
+            () -> seconds * 1_000_000_000,
+            new Releases(meters));
 
     @Test
     void followsAMemberThroughItsUpgradeAndBack() {
@@ -57,6 +60,42 @@ class ProtocolVersionsTest {
         peers.active(2, 7);
         protocols.poll();
         assertThat(peers.asked).hasSize(3);
+    }
+
+    @Test
+    void showsTheReleaseThatAMemberAnnouncedLast() {
+        assertThat(Releases.OWN).matches("\\d+\\.\\d+\\.\\d+(-\\w+)?");
+        assertThat(meters.gauge("quoin_server_release release " + Releases.OWN)).isEqualTo(1);
+        afterAnswer(404, Map.of());
+        assertThat(shown("etcd")).isEqualTo(1);
+        peers.active(2, 7);
+        afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2"));
+        assertThat(shown("etcd")).isZero();
+        assertThat(shown("pre-1.0")).isEqualTo(1);
+        peers.active(2, 8);
+        afterAnswer(503, Map.of());
+        assertThat(shown("pre-1.0")).isEqualTo(1);
+        afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2", Releases.HEADER, "1.2.3"));
+        assertThat(shown("pre-1.0")).isZero();
+        assertThat(shown("1.2.3")).isEqualTo(1);
+        peers.active(2, 9);
+        afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2", Releases.HEADER, "1\"}"));
+        assertThat(shown("1.2.3")).isZero();
+        assertThat(shown("1\"}")).isNaN();
+    }
+
+    @Test
+    void asksForTheReleaseOnlyWhileAMemberIsConnected() {
+        peers.active(2, 0);
+        protocols.pollConnected();
+        assertThat(peers.asked).isEmpty();
+        peers.active(2, 7);
+        protocols.pollConnected();
+        assertThat(peers.asked).hasSize(1);
+    }
+
+    private double shown(String release) {
+        return meters.gauge("quoin_network_peer_release Remote 2 release " + release);
     }
 
     private boolean afterAnswer(int status, Map<String, String> headers) {

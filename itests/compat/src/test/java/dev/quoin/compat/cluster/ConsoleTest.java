@@ -94,6 +94,10 @@ class ConsoleTest {
         user = "root";
         browser.awaitText("main", "Healthy.", "m1", "m2", "m3", "leader", "WAL fsync");
         patiently().untilAsserted(() -> assertThat(browser.text("#members")).doesNotContain("Unknown"));
+        patiently()
+                .untilAsserted(() -> assertThat(browser.text("#members").split("Quoin \\d+\\.\\d+\\.\\d+", -1))
+                        .as("the text around the releases of three members")
+                        .hasSize(4));
         patiently().untilAsserted(() -> {
             data.put("/load", "x");
             assertThat(browser.text(".charts section:nth-child(3) .u-legend")).containsPattern("p99\\W*\\d");

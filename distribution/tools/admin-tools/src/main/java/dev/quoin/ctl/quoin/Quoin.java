@@ -30,7 +30,8 @@ import picocli.CommandLine.ScopeType;
             ArchiveCommand.class,
             LimitCommand.class,
             ConfigCommand.class,
-            SingletonCommand.class
+            SingletonCommand.class,
+            VersionCommand.class
         },
         footer = {
             "",

@@ -33,6 +33,12 @@ final class QuoinTest {
     }
 
     @Test
+    void versionNeedsNoMember() {
+        assertThat(run("version")).isZero();
+        assertThat(out.toString()).startsWith("quoin version: ").hasLineCount(1);
+    }
+
+    @Test
     void whatIsNotUnderstoodIsAnsweredWithTheUsage() {
         assertThat(run()).isEqualTo(2);
         assertThat(err.toString()).contains("missing command", "Usage: quoin");
