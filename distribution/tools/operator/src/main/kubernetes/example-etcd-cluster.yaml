@@ -7,6 +7,9 @@ spec:
   # Replace with the name under which you pushed the image. Members run <repository>:v<version>.
   repository: quoin
   version: "${project.version}"
+  # Or name the image as a whole, which may have a digest:
+  # image: quoin@sha256:DIGEST
+  compatibilityLevel: "3.5"
   pod:
     resources:
       requests: {cpu: 500m, memory: 1Gi}

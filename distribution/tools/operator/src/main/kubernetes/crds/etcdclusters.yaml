@@ -49,7 +49,17 @@ spec:
                 description: The image without a tag. Default quay.io/coreos/etcd.
                 type: string
               version:
-                description: Members run the image <repository>:v<version>. Default 3.2.13.
+                description: >-
+                  Without image, members run <repository>:v<version>, by default 3.2.13. A version of etcd is also the default of
+                  compatibilityLevel.
+                type: string
+              image:
+                description: The image with a tag, a digest or both. It takes the place of <repository>:v<version>.
+                type: string
+              compatibilityLevel:
+                description: >-
+                  The version of etcd that Quoin behaves as, from "3.3" to "3.7". Without it and without a version of etcd, a member
+                  takes the level of the cluster that it joins.
                 type: string
               paused:
                 description: If true, the operator only reports the status.

@@ -1,6 +1,7 @@
 package dev.quoin.operator.cluster;
 
 import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.MemberImage;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
@@ -25,14 +26,12 @@ final class EtcdContainer {
     private static final String LEVEL_VARIABLE = "ETCD_COMPATIBILITY_LEVEL";
 
     private final ClusterSpec spec;
-    private final String image;
-    private final String version;
+    private final MemberImage image;
     private final List<EnvVar> userVariables;
 
-    EtcdContainer(ClusterSpec spec, String image, String version) {
+    EtcdContainer(ClusterSpec spec, MemberImage image) {
         this.spec = spec;
         this.image = image;
-        this.version = version;
         this.userVariables = Objects.requireNonNullElse(spec.pod().etcdEnv(), List.of());
     }
 
@@ -44,15 +43,15 @@ final class EtcdContainer {
     Container build(List<String> identity, List<VolumeMount> mounts, SecurityContexts security) {
         List<EnvVar> variables = new ArrayList<>(userVariables);
         // Quoin behaves as the etcd version in the spec. etcd logs that it does not know the variable.
-        if (version.matches("3\\.[3-7]\\..*") && !userSets(LEVEL_VARIABLE)) {
-            variables.add(new EnvVar(LEVEL_VARIABLE, version.substring(0, 3), null));
+        if (MemberImage.isQuoinLevel(image.level()) && !userSets(LEVEL_VARIABLE)) {
+            variables.add(new EnvVar(LEVEL_VARIABLE, image.level(), null));
         }
         // The flag is new in etcd 3.3.
-        boolean metricsPort = !version.matches("3\\.[0-2]\\..*") && !userSets("ETCD_LISTEN_METRICS_URLS");
+        boolean metricsPort = !image.predatesQuoinLevels() && !userSets("ETCD_LISTEN_METRICS_URLS");
         List<String> command = command(identity);
         ContainerBuilder container = new ContainerBuilder()
                 .withName(NAME)
-                .withImage(image)
+                .withImage(image.reference())
                 .withEnv(variables)
                 .withVolumeMounts(mounts)
                 .withResources(spec.pod().resources())

@@ -20,6 +20,9 @@ public final class Labels {
     /** The image of a pod. On a claim: the image that wrote its data, and so can read it. */
     static final String IMAGE = EtcdCluster.GROUP + "/image";
 
+    /** The {@code MemberImage.level} of a pod or claim. Where it is absent, the level follows from {@link #VERSION}. */
+    static final String LEVEL = EtcdCluster.GROUP + "/compatibility-level";
+
     /** A digest of the pod policy and TLS settings that a member was created with. */
     static final String TEMPLATE = EtcdCluster.GROUP + "/template";
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.model.PodPolicy;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
@@ -80,13 +81,15 @@ public final class MemberPods {
     private final boolean securityDefaults;
 
     /** What a member runs. A member that restarts on its claim keeps this, and gets the current policy. */
-    private record Build(String image, String version, String template, boolean securityDefaults) {
+    private record Build(MemberImage image, String template, boolean securityDefaults) {
         Map<String, String> annotations() {
             return Map.of(
                     Labels.IMAGE,
-                    image,
+                    image.reference(),
                     Labels.VERSION,
-                    version,
+                    image.version(),
+                    Labels.LEVEL,
+                    image.level(),
                     Labels.TEMPLATE,
                     template,
                     Labels.SECURITY_DEFAULTS,
@@ -159,10 +162,9 @@ public final class MemberPods {
         String image = Labels.annotation(claim, Labels.IMAGE);
         boolean defaults = Labels.annotation(claim, Labels.SECURITY_DEFAULTS).equals("true");
         Build build = image.isEmpty()
-                ? new Build(spec.image(), spec.version(), template(), defaults)
+                ? new Build(spec.members(), template(), defaults)
                 : new Build(
-                        image,
-                        Labels.annotation(claim, Labels.VERSION),
+                        new MemberImage(image, Labels.annotation(claim, Labels.VERSION), level(claim)),
                         Labels.annotation(claim, Labels.TEMPLATE),
                         defaults);
         Pod pod = pod(name, build, existing(name, members), true);
@@ -198,7 +200,17 @@ public final class MemberPods {
     }
 
     private boolean outdated(String image, HasMetadata member) {
-        return (!image.isEmpty() && !image.equals(spec.image())) || differs(Labels.annotation(member, Labels.TEMPLATE));
+        boolean otherLevel = !Labels.annotation(member, Labels.VERSION).isEmpty()
+                && !level(member).equals(spec.members().level());
+        return (!image.isEmpty() && !image.equals(spec.image()))
+                || otherLevel
+                || differs(Labels.annotation(member, Labels.TEMPLATE));
+    }
+
+    /** The level that a pod or claim was created with. */
+    static String level(HasMetadata member) {
+        String level = Labels.annotation(member, Labels.LEVEL);
+        return level.isEmpty() ? MemberImage.levelOf(Labels.annotation(member, Labels.VERSION)) : level;
     }
 
     /** Whether a pod was created with another policy. One that an earlier release restarted may have been. */
@@ -213,7 +225,7 @@ public final class MemberPods {
     }
 
     private Build current() {
-        return new Build(spec.image(), spec.version(), template(), securityDefaults);
+        return new Build(spec.members(), template(), securityDefaults);
     }
 
     /** Without the security defaults it is that of earlier releases, whose members must not count as outdated. */
@@ -277,8 +289,7 @@ public final class MemberPods {
                         .build())
                 .withNewSpec()
                 .withInitContainers(checkDns(name, security))
-                .withContainers(
-                        new EtcdContainer(spec, build.image(), build.version()).build(identity, mounts, security))
+                .withContainers(new EtcdContainer(spec, build.image()).build(identity, mounts, security))
                 .withVolumes(volumes)
                 // An emptyDir outlives a restart of the container, but not a failed pod.
                 .withRestartPolicy("Always")

@@ -4,6 +4,7 @@ import dev.quoin.operator.cluster.EtcdAdmin.Report;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.plan.ClusterState;
 import dev.quoin.operator.plan.ClusterState.Feature;
 import dev.quoin.rpc.etcdserverpb.Member;
@@ -30,7 +31,6 @@ record Observation(
         Map<String, PersistentVolumeClaim> claims,
         EtcdAdmin.Survey survey) {
 
-    private static final Pattern ETCD_VERSION = Pattern.compile("3\\.(\\d{1,4})\\..*");
     private static final Pattern FIRST_LABEL = Pattern.compile("https?://([a-z0-9-]+)\\..*");
 
     ClusterState state(boolean bootstrapped, Instant now) {
@@ -126,31 +126,27 @@ record Observation(
 
     private OptionalInt lowestMinor() {
         return survey.reports().values().stream()
-                .flatMapToInt(report -> minor(report.version()).stream())
+                .flatMapToInt(report -> MemberImage.minorOf(report.version()).stream())
                 .min();
-    }
-
-    private static OptionalInt minor(String version) {
-        Matcher matcher = ETCD_VERSION.matcher(version);
-        return matcher.matches() ? OptionalInt.of(Integer.parseInt(matcher.group(1))) : OptionalInt.empty();
     }
 
     /** Called before a member is added, when all members have reported their versions. */
     void checkVersionChange() throws InvalidSpecException {
-        boolean changed = pods.values().stream()
-                .noneMatch(pod -> Labels.annotation(pod, Labels.VERSION).equals(spec.version()));
-        OptionalInt target = minor(spec.version());
+        String level = spec.members().level();
+        boolean changed =
+                pods.values().stream().noneMatch(pod -> MemberPods.level(pod).equals(level));
+        OptionalInt target = MemberImage.minorOf(level);
         OptionalInt running = lowestMinor();
         if (!changed || target.isEmpty() || running.isEmpty()) {
             return;
         }
         int from = running.getAsInt();
         if (target.getAsInt() < from) {
-            throw new InvalidSpecException("spec.version", "cannot downgrade from 3." + from + " to " + spec.version());
+            throw new InvalidSpecException(spec.levelField(), "cannot downgrade from 3." + from + " to " + level);
         }
         if (target.getAsInt() > from + 1) {
             throw new InvalidSpecException(
-                    "spec.version",
+                    spec.levelField(),
                     "cannot skip a minor version; upgrade from 3." + from + " to 3." + (from + 1) + " first");
         }
     }

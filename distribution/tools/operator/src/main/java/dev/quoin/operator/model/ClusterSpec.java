@@ -6,15 +6,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated spec with defaults filled in.
  *
- * @param version without a leading {@code v}
+ * @param levelField the field of the spec that set the level of {@code members}, for messages
  * @param unhealthyTimeoutInSecond how long a member may be unhealthy before it is replaced
  * @param startupTimeoutInSecond the same for a member that is starting; never less
  * @param authSecret the Secret with the operator's user name and password
  */
 public record ClusterSpec(
         int size,
-        String repository,
-        String version,
+        MemberImage members,
+        String levelField,
         boolean paused,
         Tls tls,
         PodPolicy pod,
@@ -51,6 +51,10 @@ public record ClusterSpec(
     }
 
     public String image() {
-        return repository + ":v" + version;
+        return members.reference();
+    }
+
+    public String version() {
+        return members.version();
     }
 }

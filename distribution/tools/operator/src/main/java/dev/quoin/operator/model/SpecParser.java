@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,12 @@ final class SpecParser {
     private static final String DEFAULT_VERSION = "3.2.13";
     private static final Pattern VERSION = Pattern.compile("\\d{1,4}\\.\\d{1,4}\\.\\d{1,6}(-[\\w.-]{1,100})?");
     private static final Pattern REPOSITORY = Pattern.compile("([\\w.-]+(:\\d+)?/)?[a-z0-9][a-z0-9._/-]{0,254}");
+    private static final Pattern IMAGE = Pattern.compile(
+            REPOSITORY + "(:(?<tag>\\w[\\w.-]{0,127}))?(@(?<digest>sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}))?");
+    /** The algorithm and twelve digits, as container tools abbreviate a digest. */
+    private static final int SHORT_DIGEST_LENGTH = 19;
+
+    private static final String LEVEL_FIELD = "spec.compatibilityLevel";
     private static final Pattern SECRET = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
     /** etcd refuses to start if both a flag and its variable are set, and ignores all flags beside a config file. */
@@ -50,6 +57,8 @@ final class SpecParser {
             int size,
             @Nullable String repository,
             @Nullable String version,
+            @Nullable String image,
+            @Nullable String compatibilityLevel,
             boolean paused,
             @JsonProperty("TLS") @JsonAlias("tls") @Nullable TlsPolicy tls,
             @Nullable PodPolicy pod,
@@ -80,22 +89,20 @@ final class SpecParser {
         if (spec.size() < 1 || spec.size() > SIZE_MAX) {
             throw new InvalidSpecException("spec.size", "must be between 1 and " + SIZE_MAX + ", not " + spec.size());
         }
-        String repository = orDefault(spec.repository(), DEFAULT_REPOSITORY);
-        if (!REPOSITORY.matcher(repository).matches()) {
-            throw new InvalidSpecException("spec.repository", "must be an image name without a tag or digest");
-        }
-        String version = orDefault(spec.version(), DEFAULT_VERSION).replaceFirst("^v", "");
-        if (!VERSION.matcher(version).matches()) {
-            throw new InvalidSpecException("spec.version", "must be a version such as 3.5.33");
-        }
+        MemberImage members = image(spec);
         PodPolicy pod = spec.pod() == null ? bind(MAPPER.createObjectNode(), PodPolicy.class) : spec.pod();
         validate(pod);
+        String level = orDefault(spec.compatibilityLevel(), "");
+        if (!level.isEmpty()) {
+            validateLevel(level, pod);
+            members = new MemberImage(members.reference(), members.version(), level);
+        }
         long timeout = Objects.requireNonNullElse(spec.unhealthyTimeoutInSecond(), DEFAULT_UNHEALTHY_SECONDS);
         long startup = Objects.requireNonNullElse(spec.startupTimeoutInSecond(), DEFAULT_STARTUP_SECONDS);
         return new ClusterSpec(
                 spec.size(),
-                repository,
-                version,
+                members,
+                level.isEmpty() ? "spec.version" : LEVEL_FIELD,
                 spec.paused(),
                 tls(spec.tls() == null ? null : spec.tls().secrets()),
                 pod,
@@ -104,6 +111,46 @@ final class SpecParser {
                 Math.max(timeout, seconds("spec.startupTimeoutInSecond", startup, 1)),
                 schedule(spec.defragmentation()),
                 secret("spec.clientAuthSecret", spec.clientAuthSecret()));
+    }
+
+    /** With the level that {@code spec.version} stands for. The tag of {@code spec.image} stands for none. */
+    private static MemberImage image(Spec spec) throws InvalidSpecException {
+        String repository = orDefault(spec.repository(), DEFAULT_REPOSITORY);
+        if (!REPOSITORY.matcher(repository).matches()) {
+            throw new InvalidSpecException(
+                    "spec.repository", "must be an image name without a tag or digest; spec.image takes those");
+        }
+        String version = orDefault(spec.version(), DEFAULT_VERSION).replaceFirst("^v", "");
+        if (!VERSION.matcher(version).matches()) {
+            throw new InvalidSpecException("spec.version", "must be a version such as 3.5.33");
+        }
+        String image = orDefault(spec.image(), "");
+        if (image.isEmpty()) {
+            return new MemberImage(repository + ":v" + version, version, MemberImage.levelOf(version));
+        }
+        Matcher parts = IMAGE.matcher(image);
+        if (!parts.matches() || (parts.group("tag") == null && parts.group("digest") == null)) {
+            throw new InvalidSpecException(
+                    "spec.image", "must be NAME:TAG, NAME@sha256:DIGEST or NAME:TAG@sha256:DIGEST");
+        }
+        if (!orDefault(spec.version(), "").isEmpty()) {
+            return new MemberImage(image, version, MemberImage.levelOf(version));
+        }
+        String shown = parts.group("tag") == null
+                ? parts.group("digest").substring(0, SHORT_DIGEST_LENGTH)
+                : parts.group("tag").replaceFirst("^v(?=\\d)", "");
+        return new MemberImage(image, shown, MemberImage.NO_LEVEL);
+    }
+
+    private static void validateLevel(String level, PodPolicy pod) throws InvalidSpecException {
+        if (!MemberImage.isQuoinLevel(level)) {
+            throw new InvalidSpecException(LEVEL_FIELD, "must be 3.3, 3.4, 3.5, 3.6 or 3.7");
+        }
+        List<EnvVar> variables = Objects.requireNonNullElse(pod.etcdEnv(), List.of());
+        if (variables.stream().anyMatch(variable -> "ETCD_COMPATIBILITY_LEVEL".equals(variable.getName()))) {
+            throw new InvalidSpecException(
+                    LEVEL_FIELD, "cannot be combined with ETCD_COMPATIBILITY_LEVEL in spec.pod.etcdEnv");
+        }
     }
 
     private static <T> T bind(JsonNode json, Class<T> type) throws InvalidSpecException {

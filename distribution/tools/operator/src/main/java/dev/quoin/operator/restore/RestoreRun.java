@@ -6,6 +6,7 @@ import dev.quoin.operator.cluster.PodProblems;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.runtime.AbsentException;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
@@ -25,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * repeated. Until the cluster is claimed, a problem fails the restore and nothing has changed; after that it is retried.
  */
 final class RestoreRun {
-    private static final Pattern VERSION = Pattern.compile("3\\.(\\d{1,4})\\..*");
-
     /** Up to etcd 3.5 all releases have the same storage format. */
     private static final int UNVERSIONED_STORAGE_MINOR = 5;
 
@@ -141,7 +138,7 @@ final class RestoreRun {
             if (revision > REVISION_MAX) {
                 throw new InvalidSpecException("spec.revisionBump", "would raise the revision above " + REVISION_MAX);
             }
-            refuseNewerFormat(snapshot.storageVersion(), clusterSpec.version());
+            refuseNewerFormat(snapshot.storageVersion(), clusterSpec.members().level(), clusterSpec.levelField());
             services.server().offer(id, snapshot);
         } catch (InvalidSpecException | IOException | RuntimeException e) {
             Files.deleteIfExists(snapshot.file());
@@ -160,19 +157,13 @@ final class RestoreRun {
                 warnings.isEmpty() ? null : warnings);
     }
 
-    static void refuseNewerFormat(String storage, String cluster) throws IOException {
-        int needed = minorVersion(storage);
-        int running = minorVersion(cluster);
-        if (running >= 0 && needed > Math.max(UNVERSIONED_STORAGE_MINOR, running)) {
-            throw new IOException("the backup has storage version " + storage + ", which etcd " + cluster
-                    + " cannot read: raise spec.version of the EtcdCluster");
+    static void refuseNewerFormat(String storage, String level, String levelField) throws IOException {
+        int needed = MemberImage.minorOf(storage).orElse(0);
+        int running = MemberImage.minorOf(level).orElse(Integer.MAX_VALUE);
+        if (needed > Math.max(UNVERSIONED_STORAGE_MINOR, running)) {
+            throw new IOException("the backup has storage version " + storage + ", which etcd " + level
+                    + " cannot read: raise " + levelField + " of the EtcdCluster");
         }
-    }
-
-    /** The 6 of 3.6.0; -1 for what is no version of etcd 3. */
-    private static int minorVersion(String version) {
-        Matcher parsed = VERSION.matcher(version);
-        return parsed.matches() ? Integer.parseInt(parsed.group(1)) : -1;
     }
 
     /** The claim of a restore that was deleted or has failed is taken over, but not a request to roll back. */

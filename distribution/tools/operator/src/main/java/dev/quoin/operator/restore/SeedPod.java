@@ -3,6 +3,7 @@ package dev.quoin.operator.restore;
 import dev.quoin.operator.cluster.MemberPods;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.MemberImage;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -53,11 +54,10 @@ final class SeedPod {
                 .withResources(etcd.getResources())
                 .withSecurityContext(etcd.getSecurityContext())
                 .withTerminationMessagePolicy("FallbackToLogsOnError");
-        if (spec.version().matches("3\\.[0-7]\\..*")) {
+        String level =
+                spec.members().predatesQuoinLevels() ? "3.3" : spec.members().level();
+        if (MemberImage.isQuoinLevel(level)) {
             // Versions before 3.5 do not know some records of newer databases.
-            String level = spec.version().matches("3\\.[0-2]\\..*")
-                    ? "3.3"
-                    : spec.version().substring(0, 3);
             restore.addNewEnv().withName("QUOIN_ETCDCTL_LEVEL").withValue(level).endEnv();
         }
         // Optional, because the Secret is deleted after the restore and the pod must still restart.

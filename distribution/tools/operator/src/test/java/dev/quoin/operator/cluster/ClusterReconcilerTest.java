@@ -256,11 +256,39 @@ final class ClusterReconcilerTest extends ClusterFixture {
     }
 
     @Test
+    void membersAreReplacedForAnotherLevelButNotForAnotherWayToNameTheSameOne() {
+        List<String> before = running(SPEC + "size: 1, " + CLAIMS);
+        // As an earlier release created it.
+        client.resource(cluster.all(Pod.class).get(0)).edit(pod -> {
+            pod.getMetadata().getAnnotations().remove(Labels.LEVEL);
+            return pod;
+        });
+        String image = "size: 1, image: 'quoin:v3.5.33', " + CLAIMS;
+        assertThat(running(image + ", compatibilityLevel: '3.5'")).isEqualTo(before);
+
+        assertThat(running(image + ", compatibilityLevel: '3.6'")).doesNotContainAnyElementsOf(before);
+        deleteAll(Pod.class);
+        cluster.apply("size: 1, image: 'quoin:v2', compatibilityLevel: '3.7', " + CLAIMS);
+        cluster.settle();
+        // The member restarts on its claim with what wrote the data.
+        var etcd = cluster.all(Pod.class).get(0).getSpec().getContainers().get(0);
+        assertThat(etcd.getImage()).isEqualTo("quoin:v3.5.33");
+        assertThat(etcd.getEnv())
+                .filteredOn(variable -> variable.getName().equals("ETCD_COMPATIBILITY_LEVEL"))
+                .singleElement()
+                .matches(variable -> variable.getValue().equals("3.6"));
+    }
+
+    @Test
     void refusesChangesThatCannotWork() {
         running(SPEC + "size: 1");
         Map.of(
                         "version: 3.4.23",
                         "spec.version: cannot downgrade",
+                        "image: 'quoin:v1.0.0', compatibilityLevel: '3.4'",
+                        "spec.compatibilityLevel: cannot downgrade",
+                        SPEC + "compatibilityLevel: '3.7'",
+                        "spec.compatibilityLevel: cannot skip",
                         "version: 3.7.1",
                         "spec.version: cannot skip",
                         SPEC + "TLS: {static: {member: {peerSecret: p}}}",

@@ -33,6 +33,22 @@ final class ClusterSpecTest {
         assertThat(parse("version: 0.1.0-SNAPSHOT, repository: quoin").image()).isEqualTo("quoin:v0.1.0-SNAPSHOT");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            repository: q, version: 3.4.23                             | q:v3.4.23         | 3.4.23              | 3.4
+            repository: q, version: 1.0.0                              | q:v1.0.0          | 1.0.0               | none
+            repository: q, version: 1.0.0, compatibilityLevel: '3.6'   | q:v1.0.0          | 1.0.0               | 3.6
+            image: 'h:5000/q:v3.4.1'                                   | h:5000/q:v3.4.1   | 3.4.1               | none
+            image: 'q:v1.0.0', repository: r, version: 3.4.23          | q:v1.0.0          | 3.4.23              | 3.4
+            image: 'q@DIGEST', compatibilityLevel: '3.7'               | q@DIGEST          | sha256:aaaaaaaaaaaa | 3.7
+            image: 'q:stable@DIGEST'                                   | q:stable@DIGEST   | stable              | none
+            """)
+    void imageAndLevelAreNamedApart(String fields, String image, String version, String level) throws Exception {
+        String digest = "sha256:" + "a".repeat(64);
+        assertThat(parse(fields.replace("DIGEST", digest)).members())
+                .isEqualTo(new MemberImage(image.replace("DIGEST", digest), version, level));
+    }
+
     @Test
     void schedulesAreInUtc() throws Exception {
         Instant noon = Instant.parse("2026-03-01T12:00:10Z");
@@ -73,6 +89,10 @@ final class ClusterSpecTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             spec.size                           | size: 0
+            spec.image                          | image: 'host:5000/quoin'
+            spec.image                          | image: 'quoin@sha256:abc'
+            spec.compatibilityLevel             | compatibilityLevel: 1.0.0
+            spec.compatibilityLevel             | compatibilityLevel: '3.5', pod: {etcdEnv: [{name: ETCD_COMPATIBILITY_LEVEL}]}
             spec.size                           | size: 10
             spec.size                           | size: 2.5
             spec.size                           | size: 99999999999

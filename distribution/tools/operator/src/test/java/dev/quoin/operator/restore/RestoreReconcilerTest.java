@@ -127,14 +127,14 @@ final class RestoreReconcilerTest extends RestoreFixture {
 
     @Test
     void backupOfANewerStorageVersionIsRefused() {
-        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.6.0", "3.5.33"))
+        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.6.0", "3.5.33", "spec.version"))
                 .hasMessageContaining("spec.version");
-        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.10.0", "3.9.1"))
+        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.10.0", "3.9.1", "spec.version"))
                 .hasMessageContaining("spec.version");
         assertThatCode(() -> {
-                    RestoreRun.refuseNewerFormat("3.6.0", "3.6.14");
-                    RestoreRun.refuseNewerFormat("", "3.4.23");
-                    RestoreRun.refuseNewerFormat("3.7.0", "0.1.0");
+                    RestoreRun.refuseNewerFormat("3.6.0", "3.6.14", "spec.version");
+                    RestoreRun.refuseNewerFormat("", "3.4.23", "spec.version");
+                    RestoreRun.refuseNewerFormat("3.7.0", "0.1.0", "spec.version");
                 })
                 .doesNotThrowAnyException();
     }
