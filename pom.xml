@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.quoin</groupId>
@@ -16,8 +17,21 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <!-- The owner must set these three before publishing: see CONTRIBUTING.md. -->
+  <url>https://owner-must-set.invalid/</url>
+  <developers>
+    <developer>
+      <name>owner-must-set</name>
+      <email>owner-must-set@owner-must-set.invalid</email>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://owner-must-set.invalid/quoin.git</connection>
+    <url>https://owner-must-set.invalid/</url>
+  </scm>
 
   <modules>
+    <module>distribution/licenses</module>
     <module>bundles/api</module>
     <module>bundles/rpc</module>
     <module>bundles/lib.grpc</module>
@@ -97,29 +111,29 @@
 
     <!-- libraries -->
     <accp.version>2.5.0</accp.version>
-    <grpc.version>1.83.1</grpc.version>
-    <jna.version>5.18.1</jna.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jna.version>5.19.1</jna.version>
     <perfmark.version>0.27.0</perfmark.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
     <xodus.version>2.0.1</xodus.version>
-    <kotlin.version>1.6.10</kotlin.version>
+    <kotlin.version>1.9.25</kotlin.version>
     <kotlin-logging.version>1.7.9</kotlin-logging.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
-    <h2.version>2.4.240</h2.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <h2.version>2.5.252</h2.version>
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <uplot.version>1.6.30</uplot.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <bytes.version>1.5.0</bytes.version>
-    <nimbus.version>10.10</nimbus.version>
-    <jackson.version>2.22.4</jackson.version>
+    <bytes.version>1.6.1</bytes.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <jackson.version>2.23.1</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.13.4</nullaway.version>
     <palantir.version>2.90.0</palantir.version>
@@ -134,7 +148,7 @@
     <osgi.metatype.version>1.4.1</osgi.metatype.version>
     <bnd.version>7.3.0</bnd.version>
     <cm-json.version>2.0.6</cm-json.version>
-    <parsson.version>1.1.7</parsson.version>
+    <parsson.version>1.1.9</parsson.version>
     <!-- That of Karaf, which then installs no second one. -->
     <converter.version>1.0.14</converter.version>
     <osgi.rsa.version>1.1.0</osgi.rsa.version>
@@ -143,11 +157,11 @@
     <pax.exam.version>4.14.0</pax.exam.version>
 
     <!-- tests -->
-    <junit.version>5.14.1</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.4.2</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
   </properties>
 
   <dependencyManagement>
@@ -181,6 +195,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>lib.log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>licenses</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -316,6 +335,11 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bytes</artifactId>
+        <version>${bytes.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
@@ -491,7 +515,35 @@
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
         </plugin>
-        <!-- Named by the modules that users program against. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.0</version>
+          <executions>
+            <!-- The bundles that embed libraries give it a phase: see distribution/licenses. -->
+            <execution>
+              <id>embedded-licenses</id>
+              <phase>none</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${java.home}/bin/java</executable>
+                <classpathScope>compile</classpathScope>
+                <arguments>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
+                  <argument>-cp</argument>
+                  <classpath/>
+                  <argument>dev.quoin.licenses.Main</argument>
+                  <argument>bundle</argument>
+                  <argument>${settings.localRepository}</argument>
+                  <argument>${project.build.outputDirectory}</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- Named by the modules that users program against, and by the profile release. -->
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
@@ -581,6 +633,7 @@ Import-Package: !org.jspecify.annotations,*
 floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
 -consumer-policy: $<range;[$<floor>,+)>
 -provider-policy: $<range;[$<floor>,=+)>
+-includeresource.license: META-INF/LICENSE=${maven.multiModuleProjectDirectory}/LICENSE
 -noextraheaders: true
 -noimportjava: true
 -reproducible: true
@@ -666,6 +719,17 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
+    </profile>
+    <!-- For distribution/release: Maven Central wants Javadoc for every jar. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>one-test</id>

@@ -10,6 +10,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>distribution</artifactId>
+  <name>Quoin distribution</name>
   <description>The launcher, and the tarball of everything</description>
 
   <properties>
@@ -137,6 +138,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>licenses</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -145,12 +151,14 @@
         <directory>src/main/resources</directory>
         <excludes>
           <exclude>**/revision.txt</exclude>
+          <exclude>**/release.txt</exclude>
         </excludes>
       </resource>
       <resource>
         <directory>src/main/resources</directory>
         <includes>
           <include>**/revision.txt</include>
+          <include>**/release.txt</include>
         </includes>
         <filtering>true</filtering>
       </resource>
@@ -344,7 +352,7 @@
         <executions>
           <execution>
             <id>system</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>features-add-to-repository</goal>
             </goals>
@@ -460,10 +468,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- As after an installation: the tests of other modules start this distribution some hundred times. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
         <executions>
           <execution>
             <id>bundle-lists</id>
@@ -485,6 +491,30 @@
               </arguments>
             </configuration>
           </execution>
+          <!-- After the plugins that copy libraries. -->
+          <execution>
+            <id>licenses</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.quoin.licenses.Main</argument>
+                <argument>distribution</argument>
+                <argument>${settings.localRepository}</argument>
+                <argument>${project.build.directory}/quoin</argument>
+                <argument>${project.build.directory}/kar</argument>
+                <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- As after an installation, for the tests of other modules. -->
           <execution>
             <id>share-classes</id>
             <phase>pre-integration-test</phase>

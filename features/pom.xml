@@ -11,6 +11,7 @@
   </parent>
   <artifactId>features</artifactId>
   <packaging>pom</packaging>
+  <name>Quoin features</name>
   <description>The one list of what is installed, for our launcher and for Karaf</description>
 
   <!-- What the features name is built before them. Nobody gets it from here: the feature file says what is installed. -->

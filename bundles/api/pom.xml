@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>api</artifactId>
+  <name>Quoin api</name>
+  <description>The contracts between Quoin's bundles</description>
 
   <properties>
     <javadoc.phase>package</javadoc.phase>

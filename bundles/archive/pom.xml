@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>archive</artifactId>
+  <name>Quoin archive</name>
+  <description>Serves a member's log to a continuous backup</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>auth</artifactId>
+  <name>Quoin auth</name>
+  <description>Users, roles, permissions and tokens</description>
 
   <dependencies>
     <dependency>

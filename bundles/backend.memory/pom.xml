@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>backend.memory</artifactId>
+  <name>Quoin backend.memory</name>
+  <description>The in-memory storage engine</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>backend.mvstore</artifactId>
+  <name>Quoin backend.mvstore</name>
+  <description>The storage engine on H2's MVStore</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>backend.xodus</artifactId>
+  <name>Quoin backend.xodus</name>
+  <description>The storage engine on Xodus, which is the default</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>backend</artifactId>
+  <name>Quoin backend</name>
+  <description>Stores a member's state on a storage engine, and moves it to another while the member serves</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>calls</artifactId>
+  <name>Quoin calls</name>
+  <description>Takes a client's call to the bundle that serves it; embedded by other bundles</description>
 
   <dependencies>
     <dependency>

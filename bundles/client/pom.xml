@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>client</artifactId>
+  <name>Quoin client</name>
   <description>An asynchronous client for etcd's v3 API</description>
 
   <properties>

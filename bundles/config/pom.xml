@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>config</artifactId>
+  <name>Quoin config</name>
   <description>Config Admin configurations that are kept in the cluster</description>
 
   <dependencies>

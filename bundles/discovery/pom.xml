@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>discovery</artifactId>
+  <name>Quoin discovery</name>
   <description>Cluster bootstrap by a v2 or v3 discovery service, or by DNS SRV records</description>
 
   <dependencies>

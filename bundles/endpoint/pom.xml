@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>endpoint</artifactId>
+  <name>Quoin endpoint</name>
+  <description>The listeners for clients, metrics and peers</description>
 
   <dependencies>
     <dependency>

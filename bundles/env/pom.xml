@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>env</artifactId>
+  <name>Quoin env</name>
+  <description>A member's files and clock</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>gocompat</artifactId>
+  <name>Quoin gocompat</name>
+  <description>Command lines, addresses, certificates and JSON as Go's libraries treat them; embedded by other bundles</description>
 
   <dependencies>
     <dependency>

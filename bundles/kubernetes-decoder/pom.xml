@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kubernetes</artifactId>
+  <name>Quoin kubernetes</name>
+  <description>Decodes what the Kubernetes API server stores</description>
 
   <dependencies>
     <dependency>

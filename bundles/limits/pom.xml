@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>limits</artifactId>
+  <name>Quoin limits</name>
+  <description>Rate limits for users, and quotas for prefixes</description>
 
   <dependencies>
     <dependency>

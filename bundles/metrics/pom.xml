@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metrics</artifactId>
+  <name>Quoin metrics</name>
+  <description>The page /metrics</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mvcc</artifactId>
+  <name>Quoin mvcc</name>
+  <description>The key-value store with its revisions, watches and leases</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>oidc</artifactId>
+  <name>Quoin oidc</name>
   <description>Logins with the tokens of OpenID Connect issuers</description>
 
   <dependencies>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>operations</artifactId>
+  <name>Quoin operations</name>
+  <description>Installs and updates bundles and switches backends while a member runs</description>
 
   <dependencies>
     <dependency>

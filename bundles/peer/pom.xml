@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>peer</artifactId>
+  <name>Quoin peer</name>
+  <description>The transport between members: etcd's rafthttp</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>profiling</artifactId>
+  <name>Quoin profiling</name>
+  <description>Profiles of the JVM under /debug/pprof</description>
 
   <dependencies>
     <dependency>

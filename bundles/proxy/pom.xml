@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>proxy</artifactId>
+  <name>Quoin proxy</name>
   <description>The TCP gateway, the gRPC proxy and the v2 proxy</description>
 
   <dependencies>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft</artifactId>
+  <name>Quoin raft</name>
+  <description>Raft as a state machine without I/O</description>
 
   <dependencies>
     <dependency>

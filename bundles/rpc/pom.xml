@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>rpc</artifactId>
+  <name>Quoin rpc</name>
   <description>etcd's messages and gRPC stubs</description>
 
   <dependencies>

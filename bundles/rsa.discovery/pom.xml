@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>rsa.discovery</artifactId>
+  <name>Quoin rsa.discovery</name>
   <description>Endpoint discovery for Remote Service Admin</description>
 
   <dependencies>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>settings</artifactId>
+  <name>Quoin settings</name>
+  <description>Checks Quoin's configurations with the rules of etcd's flags</description>
 
   <dependencies>
     <dependency>
@@ -45,7 +47,6 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
         <executions>
           <execution>
             <id>metatype</id>

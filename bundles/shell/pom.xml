@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>shell</artifactId>
+  <name>Quoin shell</name>
+  <description>The commands that manage a running member, and its health checks</description>
 
   <dependencies>
     <dependency>
@@ -94,7 +96,7 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
-      <version>3.30.6</version>
+      <version>3.30.17</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>singleton</artifactId>
+  <name>Quoin singleton</name>
   <description>Components that are active in one framework of a cluster</description>
 
   <dependencies>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>snapshot</artifactId>
+  <name>Quoin snapshot</name>
+  <description>Reads and writes etcd's .snap files and bbolt databases</description>
 
   <dependencies>
     <dependency>

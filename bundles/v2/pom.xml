@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>v2</artifactId>
+  <name>Quoin v2</name>
+  <description>etcd's v2 HTTP API</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>v2store</artifactId>
+  <name>Quoin v2store</name>
+  <description>etcd's v2 tree as replicated state</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>v3.gateway</artifactId>
+  <name>Quoin v3.gateway</name>
+  <description>etcd's JSON gateway</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>v3</artifactId>
+  <name>Quoin v3</name>
+  <description>etcd's v3 gRPC API</description>
 
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>wal</artifactId>
+  <name>Quoin wal</name>
+  <description>The write-ahead log, in etcd's format</description>
 
   <dependencies>
     <dependency>

@@ -20,6 +20,18 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <!-- The owner must set these three before publishing: see CONTRIBUTING.md. -->
+  <url>https://owner-must-set.invalid/</url>
+  <developers>
+    <developer>
+      <name>owner-must-set</name>
+      <email>owner-must-set@owner-must-set.invalid</email>
+    </developer>
+  </developers>
+  <scm>
+    <connection>scm:git:https://owner-must-set.invalid/quoin.git</connection>
+    <url>https://owner-must-set.invalid/</url>
+  </scm>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

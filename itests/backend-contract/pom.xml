@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>backend-contract</artifactId>
+  <name>Quoin backend-contract</name>
   <description>What every storage engine must pass, for the tests of an engine</description>
 
   <properties>

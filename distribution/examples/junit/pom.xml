@@ -7,7 +7,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <jupiter.version>5.14.1</jupiter.version>
+    <jupiter.version>5.14.5</jupiter.version>
   </properties>
   <dependencies>
     <dependency>

@@ -10,6 +10,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>quoin-exam</artifactId>
+  <name>Quoin exam</name>
   <description>Quoin as one Pax Exam option, in Felix, Equinox or Karaf</description>
 
   <properties>
@@ -91,12 +92,12 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
-      <version>1.27.1</version>
+      <version>1.28.0</version>
     </dependency>
     <dependency>
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
-      <version>2.18.0</version>
+      <version>2.22.0</version>
     </dependency>
     <!-- Built before: its target folder is what the jar carries. -->
     <dependency>
@@ -141,7 +142,7 @@
                 <artifactItem>
                   <groupId>org.eclipse.platform</groupId>
                   <artifactId>org.eclipse.osgi</artifactId>
-                  <version>3.24.300</version>
+                  <version>3.25.0</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

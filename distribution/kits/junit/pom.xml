@@ -10,6 +10,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>quoin-junit</artifactId>
+  <name>Quoin junit</name>
   <description>Real members and clusters inside a JUnit 5 test's JVM</description>
 
   <!-- Not installed in a framework: a plain jar that carries the distribution and needs JUnit alone. -->

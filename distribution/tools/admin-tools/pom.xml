@@ -10,6 +10,8 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>ctl</artifactId>
+  <name>Quoin ctl</name>
+  <description>The commands quoin, etcdutl, etcdhelper and etcd-local-cluster</description>
 
   <!-- Not installed in the framework: a jar on the class path of bin/etcdutl and bin/etcd-local-cluster, beside the
        distribution's bundles as plain jars. -->

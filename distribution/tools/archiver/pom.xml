@@ -10,13 +10,15 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>archiver</artifactId>
+  <name>Quoin archiver</name>
+  <description>Writes and restores the archive of a continuous backup</description>
 
   <properties>
-    <aws.version>2.59.7</aws.version>
-    <azure-blob.version>12.35.0</azure-blob.version>
-    <google-auth.version>1.58.0</google-auth.version>
-    <google-api.version>2.9.2</google-api.version>
-    <google-storage.version>v1-rev20260524-2.0.0</google-storage.version>
+    <aws.version>2.61.7</aws.version>
+    <azure-blob.version>12.37.2</azure-blob.version>
+    <google-auth.version>1.61.0</google-auth.version>
+    <google-api.version>2.9.4</google-api.version>
+    <google-storage.version>v1-rev20261107-2.9.2</google-storage.version>
     <tink.version>1.24.0</tink.version>
   </properties>
 

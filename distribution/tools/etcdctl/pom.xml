@@ -10,6 +10,8 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>etcdctl</artifactId>
+  <name>Quoin etcdctl</name>
+  <description>The command-line client for the v3 and v2 APIs</description>
 
   <!-- Not installed in the framework: a jar on the class path of bin/etcdctl. -->
   <dependencies>

@@ -10,13 +10,14 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>operator</artifactId>
+  <name>Quoin operator</name>
   <description>The Kubernetes operator for EtcdCluster, EtcdBackup and EtcdRestore</description>
 
   <properties>
     <!-- What "etcd-operator -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
-    <josdk.version>5.3.2</josdk.version>
-    <fabric8.version>7.6.1</fabric8.version>
+    <josdk.version>5.5.0</josdk.version>
+    <fabric8.version>7.8.0</fabric8.version>
     <cron-utils.version>9.2.1</cron-utils.version>
   </properties>
 

@@ -15,6 +15,7 @@
   </parent>
   <artifactId>quoin-junit-jupiter-default</artifactId>
   <packaging>pom</packaging>
+  <name>Quoin junit-jupiter-default</name>
   <description>The JUnit Jupiter of a project that depends on quoin-junit and names none itself</description>
 
   <properties>

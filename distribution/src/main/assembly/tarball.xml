@@ -9,12 +9,15 @@
     <file>
       <source>${project.basedir}/src/main/assembly/README.md</source>
       <filtered>true</filtered>
+      <fileMode>0644</fileMode>
     </file>
   </files>
   <fileSets>
     <fileSet>
       <directory>${project.basedir}/examples</directory>
       <outputDirectory>examples</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <excludes>
         <exclude>**/target/**</exclude>
       </excludes>
@@ -22,6 +25,8 @@
     <fileSet>
       <directory>${project.basedir}/../bundles/api/target</directory>
       <outputDirectory>sdk</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>*-${project.version}-sources.jar</include>
         <include>*-${project.version}-javadoc.jar</include>
@@ -30,6 +35,8 @@
     <fileSet>
       <directory>${project.basedir}/../bundles/client/target</directory>
       <outputDirectory>sdk</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>*-${project.version}-sources.jar</include>
         <include>*-${project.version}-javadoc.jar</include>
@@ -38,6 +45,8 @@
     <fileSet>
       <directory>${project.basedir}/../bundles/rpc/target</directory>
       <outputDirectory>sdk</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>*-${project.version}-sources.jar</include>
         <include>*-${project.version}-javadoc.jar</include>
@@ -46,6 +55,8 @@
     <fileSet>
       <directory>${project.build.directory}/quoin</directory>
       <outputDirectory>/</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <excludes>
         <exclude>bin/**</exclude>
         <exclude>shared/**</exclude>
@@ -55,17 +66,22 @@
       <directory>${project.build.directory}/quoin/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/docs</directory>
       <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory>/</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
-        <include>LICENSE</include>
         <include>CHANGELOG.md</include>
+        <include>SECURITY.md</include>
       </includes>
     </fileSet>
   </fileSets>

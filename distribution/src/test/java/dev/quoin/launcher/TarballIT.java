@@ -3,6 +3,7 @@ package dev.quoin.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +65,48 @@ final class TarballIT {
                     .filteredOn(element -> !bom.contains(element))
                     .as("missing in distribution/bom/pom.xml")
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void theNoticeNamesTheLibrariesAndTheirTextsAreThere() throws IOException {
+        String notice = Files.readString(home.resolve("NOTICE"));
+        assertThat(notice)
+                .contains(
+                        "\nio.netty:netty-handler:",
+                        "\nsoftware.amazon.awssdk:s3:",
+                        "\norg.apache.felix:org.apache.felix.framework:");
+        assertThat(notice)
+                .as("embedded")
+                .contains(
+                        "\nio.grpc:grpc-core:",
+                        "\norg.jetbrains.kotlin:",
+                        "\nio.opentelemetry:",
+                        "\norg.webjars.npm:uplot:");
+        assertThat(notice.lines().filter(line -> line.startsWith("  licenses/")))
+                .isNotEmpty()
+                .allMatch(line -> Files.isRegularFile(home.resolve(line.strip())));
+        assertThat(home.resolve("LICENSE")).hasSameBinaryContentAs(Path.of("../LICENSE"));
+        assertThat(Files.readString(home.resolve("sbom.cdx.json"))
+                        .lines()
+                        .filter(line -> line.contains("\"type\": \"library\"")))
+                .hasSize((int) notice.lines()
+                        .filter(line -> line.matches("[\\w.-]+:[\\w.-]+:[\\w.-]+"))
+                        .count());
+    }
+
+    @Test
+    void theNoticeOfTheKarafArchiveNamesEachOfItsLibraries() throws IOException {
+        try (ZipFile kar = new ZipFile("target/quoin-" + VERSION + "-karaf.kar")) {
+            String notice = new String(
+                    kar.getInputStream(kar.getEntry("META-INF/NOTICE")).readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(kar.stream()
+                            .map(entry -> entry.getName())
+                            .filter(name -> name.endsWith(".jar") && !name.startsWith("repository/dev/quoin/"))
+                            .map(name -> name.replaceFirst(".*/([^/]+)/([^/]+)/[^/]+", ":$1:$2\n")))
+                    .isNotEmpty()
+                    .allMatch(notice::contains);
+            assertThat(kar.getEntry("META-INF/licenses/Apache-2.0.txt")).isNotNull();
         }
     }
 

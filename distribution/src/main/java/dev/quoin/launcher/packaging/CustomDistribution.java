@@ -44,6 +44,9 @@ public final class CustomDistribution {
             "system/dev/quoin/features",
             "CHANGELOG.md",
             "LICENSE",
+            "NOTICE",
+            "licenses",
+            "SECURITY.md",
             "README.md");
 
     private static final String SUFFIX = ".tar.gz";

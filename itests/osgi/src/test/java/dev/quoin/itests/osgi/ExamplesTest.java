@@ -39,7 +39,7 @@ final class ExamplesTest {
     static List<String> jupiters() {
         return FULL
                 ? List.of(
-                        "5.10.2 after", "5.10.2 before", "5.14.1 after", "5.14.1 before", "6.0.1 after", "5.14.1 none")
+                        "5.10.2 after", "5.10.2 before", "5.14.5 after", "5.14.5 before", "6.0.1 after", "5.14.5 none")
                 : List.of("5.10.2 after");
     }
 
