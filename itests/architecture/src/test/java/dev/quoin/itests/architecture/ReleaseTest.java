@@ -33,7 +33,12 @@ final class ReleaseTest {
         "a66e5eef, rpc",
         "a66e5eef, client",
         "a66e5eef, junit",
-        "a66e5eef, exam"
+        "a66e5eef, exam",
+        "009135ff, api",
+        "009135ff, rpc",
+        "009135ff, client",
+        "009135ff, junit",
+        "009135ff, exam"
     })
     void exportedTypesOnlyGrow(String release, String folder) throws IOException {
         NavigableSet<String> released;
@@ -52,22 +57,33 @@ final class ReleaseTest {
                 .isEmpty();
     }
 
-    /** A provider imports a package with the range {@code [1.0,1.1)}. */
+    /**
+     * A bundle that was built against a release imports a package up to its next major version. If it implements a {@code ProviderType}
+     * of the package, it imports up to the next minor version.
+     */
     @ParameterizedTest
-    @ValueSource(strings = {"4673fa6e", "a66e5eef"})
-    void exportedPackagesKeepTheirMinorVersion(String release) throws IOException {
+    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff"})
+    void theImportRangesOfEarlierBundlesMatchAnExport(String release) throws IOException {
         List<String> now = new ArrayList<>();
         for (String folder : List.of("api", "rpc", "client")) {
             BuiltBundle.of(folder)
                     .header("Export-Package")
-                    .forEach((name, attributes) ->
-                            now.add(name + " " + attributes.getVersion().replaceAll("\\.\\d+$", "")));
+                    .forEach((name, attributes) -> now.add(name.replace("~", "") + " " + attributes.getVersion()));
         }
-        assertThat(now).containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("packages.txt")));
+        for (String released : Files.readAllLines(RELEASED.resolve(release).resolve("packages.txt"))) {
+            String range =
+                    hasProviderType(released.split(" ", -1)[0]) ? released + "." : released.replaceFirst("\\d+$", "");
+            assertThat(now).as(released).anyMatch(export -> export.startsWith(range));
+        }
+    }
+
+    private static boolean hasProviderType(String name) throws IOException {
+        Path signatures = Path.of("testdata/api", name + ".txt");
+        return !Files.exists(signatures) || Files.readString(signatures).contains("@ProviderType");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4673fa6e", "a66e5eef"})
+    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff"})
     void flagsAndFeaturesKeepTheirNames(String release) throws IOException {
         assertThat(names(
                         "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",

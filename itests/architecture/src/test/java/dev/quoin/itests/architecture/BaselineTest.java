@@ -1,0 +1,112 @@
+package dev.quoin.itests.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aQute.bnd.differ.Baseline;
+import aQute.bnd.differ.DiffPluginImpl;
+import aQute.bnd.header.Parameters;
+import aQute.bnd.osgi.Instructions;
+import aQute.bnd.osgi.Jar;
+import aQute.bnd.osgi.Processor;
+import aQute.bnd.service.diff.Tree;
+import aQute.bnd.service.diff.Type;
+import aQute.lib.json.JSONCodec;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * bnd's baseline check: each exported package has the semantic version that its changes since the last release call for. The baseline
+ * is bnd's description of that release's API, so the check needs no repository. {@code -Dbaseline} records it anew.
+ */
+final class BaselineTest {
+    private static final Path BASELINES = Path.of("testdata/baseline");
+    private static final String PACKAGE = "dev.quoin.api.filter";
+
+    private final DiffPluginImpl differ = new DiffPluginImpl();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"api", "rpc", "client"})
+    void exportedPackagesHaveSemanticVersions(String name) throws Exception {
+        Path file = BASELINES.resolve(name + ".json.gz");
+        Tree.Data built = describe(name);
+        if (System.getProperty("baseline") != null) {
+            try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+                new JSONCodec().enc().to(out).put(built).flush();
+            }
+        }
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            Tree.Data released = new JSONCodec().dec().from(in).get(Tree.Data.class);
+            assertThat(child(released, Type.API).children).isNotEmpty();
+            assertThat(mismatches(built, released)).isEmpty();
+        }
+    }
+
+    @Test
+    void aNewTypeNeedsANewMinorVersionAndARemovedOneANewMajorVersion() throws Exception {
+        Tree.Data whole = describe("api");
+        Tree.Data reduced = describe("api");
+        keep(
+                Arrays.stream(child(reduced, Type.API).children)
+                        .filter(exported -> exported.name.equals(PACKAGE))
+                        .findFirst()
+                        .orElseThrow(),
+                type -> !type.name.equals(PACKAGE + ".RequestFilter"));
+        assertThat(mismatches(whole, reduced))
+                .singleElement()
+                .asString()
+                .matches(PACKAGE + " is \\S+ and needs 1\\.[1-9]\\d*\\.0");
+        assertThat(mismatches(reduced, whole)).singleElement().asString().endsWith("needs 2.0.0");
+    }
+
+    /** Without the resources, which promise nothing. The root's comment is the header {@code Export-Package}. */
+    private Tree.Data describe(String name) throws Exception {
+        try (Jar jar = new Jar(BuiltBundle.of(name).classes().toFile())) {
+            Tree.Data bundle = differ.tree(jar).serialize();
+            keep(bundle, part -> part.type != Type.RESOURCES);
+            bundle.comment = BuiltBundle.of(name).text("Export-Package");
+            return bundle;
+        }
+    }
+
+    private List<String> mismatches(Tree.Data built, Tree.Data released) throws Exception {
+        try (Processor reporter = new Processor()) {
+            return new Baseline(reporter, differ)
+                            .baseline(
+                                    differ.deserialize(built),
+                                    exports(built),
+                                    differ.deserialize(released),
+                                    exports(released),
+                                    new Instructions("*"))
+                            .stream()
+                            .filter(info -> info.mismatch)
+                            .map(info -> info.packageName + " is " + info.newerVersion + " and needs "
+                                    + info.suggestedVersion)
+                            .toList();
+        }
+    }
+
+    private static Parameters exports(Tree.Data bundle) {
+        return new Parameters(bundle.comment);
+    }
+
+    private static Tree.Data child(Tree.Data parent, Type type) {
+        return Arrays.stream(parent.children)
+                .filter(child -> child.type == type)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void keep(Tree.Data parent, Predicate<Tree.Data> kept) {
+        parent.children = Arrays.stream(parent.children).filter(kept).toArray(Tree.Data[]::new);
+    }
+}
