@@ -1,0 +1,226 @@
+package dev.quoin.compat.cluster;
+
+import static dev.quoin.itests.support.Server.Kind.QUOIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The steps of {@code upgrading-quoin.md}, under load, from the releases that {@code releases/build} takes from the history. */
+@Tag("long")
+final class QuoinUpgradeTest {
+    private static final String ROOT = "--user=root:root";
+    private static final List<String> ENGINES = List.of("xodus", "mvstore", "memory");
+
+    @TempDir
+    Path directory;
+
+    private Path earlier;
+    private Cluster cluster;
+    private Program archiver;
+
+    @AfterEach
+    void stop() {
+        if (archiver != null) {
+            archiver.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a66e5eef", "009135ff"})
+    void aRollingUpgradeAndTheWayBackLoseNothing(String release) throws Exception {
+        earlier = Path.of("target/releases", release).toAbsolutePath();
+        assertThat(earlier).as("run itests/compat/releases/build %s", release).isDirectory();
+        boolean hasArchiver = Files.exists(earlier.resolve("system/dev/quoin/archive"));
+        long lease = startCluster();
+        Server first = cluster.member(0);
+        earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
+        earlierQuoin(first, "bundle", "uninstall", "profiling");
+
+        UpgradeLoad load = new UpgradeLoad(cluster.members(), lease);
+        try (load) {
+            load.awaitMore();
+            String earlyKey = load.acknowledged().iterator().next();
+            if (hasArchiver) {
+                startArchiver(earlier);
+                awaitArchived(earlyKey);
+            }
+            for (Server member : cluster.members()) {
+                restart(member, Distribution.HOME, load);
+                if (member == first) {
+                    first.await("two peers of the earlier release", () -> peers(first, "pre-1\\.0") == 2);
+                    if (!hasArchiver) {
+                        startArchiver(Distribution.HOME);
+                    }
+                }
+            }
+            first.await(
+                    "two peers of this release",
+                    () -> peers(first, "\\d[^\"]*") == 2 && peers(first, "pre-1\\.0") == 0);
+            assertThat(first.log()).contains("v3-0.1.0-SNAPSHOT.jar is set aside");
+            assertThat(first.quoin("bundles", "--all")).doesNotContain("0.1.0", "dev.quoin.profiling");
+
+            archiver.stop();
+            startArchiver(Distribution.HOME);
+            runEarlierBundles(load);
+            assertArchiveRestores(load.acknowledged());
+            archiver.stop();
+            assertAllMembersHave(load);
+
+            for (Server member : cluster.members()) {
+                member.stop();
+                prepareForEarlierRelease(member);
+                restart(member, earlier, load);
+            }
+            assertThat(earlierQuoin(first, "bundles")).containsPattern("(?m)^dev.quoin.v3 .* yes");
+        }
+        assertAllMembersHave(load);
+        assertThat(first.print(ROOT, "endpoint", "hashkv", "--cluster", "-w", "fields")
+                        .lines()
+                        .filter(line -> line.startsWith("\"Hash\"")))
+                .hasSize(3)
+                .satisfies(hashes -> assertThat(Set.copyOf(hashes)).hasSize(1));
+    }
+
+    /** One member on each engine, with authentication on. Returns a lease. */
+    private long startCluster() throws IOException {
+        cluster = Cluster.of(
+                directory,
+                List.of(QUOIN, QUOIN, QUOIN),
+                member -> member.program(earlier.resolve("bin/etcd"))
+                        .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=500"));
+        for (int i = 0; i < ENGINES.size(); i++) {
+            cluster.member(i).flags("--storage-backend=" + ENGINES.get(i));
+        }
+        Server first = cluster.start().member(0);
+        first.await("the cluster version", () -> first.page("/version").contains("\"etcdcluster\":\"3.5"));
+        first.print("user", "add", "root:root");
+        first.print("user", "grant-role", "root", "root");
+        first.print("user", "add", UpgradeLoad.USER + ":" + UpgradeLoad.USER);
+        first.print("role", "add", "writer");
+        first.print("role", "grant-permission", "writer", "readwrite", UpgradeLoad.PREFIX, "--prefix");
+        first.print("user", "grant-role", UpgradeLoad.USER, "writer");
+        // Shorter than the test, so that it lasts only while it is renewed.
+        String granted = first.print("lease", "grant", "60");
+        first.print("auth", "enable");
+        return Long.parseLong(granted.split(" ", -1)[1], 16);
+    }
+
+    private void restart(Server member, Path home, UpgradeLoad load) throws IOException {
+        if (member.isAlive()) {
+            assertThat(member.stop()).isZero();
+        }
+        member.program(home.resolve("bin/etcd")).start();
+        load.awaitMore();
+        load.assertStored(member);
+    }
+
+    private static void prepareForEarlierRelease(Server member) throws IOException {
+        String script =
+                "sed -n 's/^earlier-release-until //p' state > upgraded; sed -n 's/^rebuilt-to //p' state > rebuilt";
+        Program.output(new ProcessBuilder("sh", "-ec", script)
+                .directory(member.data().resolve("member/snap").toFile()));
+    }
+
+    /** Bundles that were built against the earlier API, as its provider and as its consumer, work with this one. */
+    private void runEarlierBundles(UpgradeLoad load) throws IOException {
+        Server member = cluster.member(2);
+        for (String bundle : List.of("backend.memory", "v3.gateway")) {
+            assertThat(member.quoin(
+                            "bundle", "update", bundle, earlierJar(bundle).toString()))
+                    .contains("replaced by 0.1.0");
+            load.awaitMore();
+            member.quoin("bundle", "revert", bundle);
+        }
+    }
+
+    private void assertAllMembersHave(UpgradeLoad load) throws IOException {
+        for (Server member : cluster.members()) {
+            load.assertStored(member);
+            assertThat(member.tryPrint("--user=app:app", "put", "/other", "x")).contains("permission denied");
+        }
+    }
+
+    private void startArchiver(Path home) throws IOException {
+        ProcessBuilder command = new ProcessBuilder(
+                home.resolve("bin/quoin").toString(),
+                "archive",
+                "run",
+                "--endpoints=" + cluster.endpoints(),
+                ROOT,
+                "--to=" + archive());
+        archiver = Program.start(command, Files.createTempFile(directory, "archiver", ".log"));
+    }
+
+    private void awaitArchived(String key) {
+        archiver.await(
+                key + " in the archive",
+                () -> Tools.quoin("archive", "get", "--from=" + archive(), "--latest", key)
+                                .status()
+                        == 0);
+    }
+
+    private void assertArchiveRestores(Set<String> keys) throws IOException {
+        cluster.member(0).print(ROOT, "put", "last", "x");
+        awaitArchived("last");
+        assertThat(Tools.quoin("archive", "verify", "--from=" + archive())).matches(output -> output.status() == 0);
+        Path snapshot = directory.resolve("exported.db");
+        assertThat(Tools.quoin("archive", "export", "--from=" + archive(), "--latest", snapshot.toString()))
+                .matches(output -> output.status() == 0);
+        try (Server restored = Server.of(QUOIN, directory.resolve("restored"))) {
+            Program.output(
+                    Distribution.program("etcdutl"),
+                    "snapshot",
+                    "restore",
+                    snapshot,
+                    "--data-dir=" + restored.data(),
+                    "--name=" + restored.name(),
+                    "--initial-cluster=" + restored.name() + "=" + restored.peerUrl(),
+                    "--initial-advertise-peer-urls=" + restored.peerUrl());
+            Set<String> found = Set.copyOf(restored.start()
+                    .print(ROOT, "get", UpgradeLoad.PREFIX, "--prefix", "--keys-only")
+                    .lines()
+                    .toList());
+            assertThat(keys).allMatch(found::contains);
+        }
+    }
+
+    /** The number of peers whose announced release matches a pattern. */
+    private static long peers(Server member, String release) {
+        return member.page("/metrics")
+                .lines()
+                .filter(line -> line.matches("quoin_network_peer_release\\{.*release=\"" + release + "\".*} 1"))
+                .count();
+    }
+
+    private String earlierQuoin(Server member, String... arguments) throws IOException {
+        ProcessBuilder command =
+                new ProcessBuilder(earlier.resolve("bin/quoin").toString(), "--data-dir=" + member.data());
+        command.command().addAll(List.of(arguments));
+        return Program.output(command);
+    }
+
+    private Path earlierJar(String artifact) {
+        return earlier.resolve("system/dev/quoin/%1$s/0.1.0-SNAPSHOT/%1$s-0.1.0-SNAPSHOT.jar".formatted(artifact));
+    }
+
+    private Path archive() {
+        return directory.resolve("archive");
+    }
+}
