@@ -1,0 +1,25 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories:
+      - /
+      - /distribution/image
+      - /distribution/examples/junit
+      - /distribution/examples/pax-exam
+      - /distribution/examples/custom-distribution
+    schedule:
+      interval: weekly
+    groups:
+      minor:
+        update-types: [minor, patch]
+    ignore:
+      # From 2.43 on it needs Java 21.
+      - dependency-name: "com.google.errorprone:*"
+      # Xodus 2.0 was built for the major versions that are in use.
+      - dependency-name: "org.jetbrains.kotlin:kotlin-stdlib"
+        update-types: ["version-update:semver-major"]
+      - dependency-name: "io.github.microutils:kotlin-logging"
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
