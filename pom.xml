@@ -21,6 +21,7 @@
   <url>https://owner-must-set.invalid/</url>
   <developers>
     <developer>
+      <id>owner-must-set</id>
       <name>owner-must-set</name>
       <email>owner-must-set@owner-must-set.invalid</email>
     </developer>
@@ -120,7 +121,8 @@
     <kotlin.version>1.9.25</kotlin.version>
     <kotlin-logging.version>1.7.9</kotlin-logging.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <h2.version>2.5.252</h2.version>
+    <!-- With 2.5.252, PowerLossTest and MvStoreFaultyDiskTest lose committed writes. -->
+    <h2.version>2.4.240</h2.version>
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
     <gson.version>2.15.0</gson.version>

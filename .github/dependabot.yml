@@ -15,6 +15,9 @@ updates:
     ignore:
       # From 2.43 on it needs Java 21.
       - dependency-name: "com.google.errorprone:*"
+      # A new minor version needs the long tests of backend.mvstore: see pom.xml.
+      - dependency-name: "com.h2database:*"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
       # Xodus 2.0 was built for the major versions that are in use.
       - dependency-name: "org.jetbrains.kotlin:kotlin-stdlib"
         update-types: ["version-update:semver-major"]

@@ -20,6 +20,7 @@
   <url>https://owner-must-set.invalid/</url>
   <developers>
     <developer>
+      <id>owner-must-set</id>
       <name>owner-must-set</name>
       <email>owner-must-set@owner-must-set.invalid</email>
     </developer>
