@@ -126,7 +126,7 @@ final class MemberStartTest extends ClusterFixture {
 
     private void fail(String member, String status) {
         Instant now = Instant.now();
-        String fields = status.replace("T0", "'" + now + "'").replace("T1", "'" + now.plusSeconds(60) + "'");
+        String fields = status.replace(": T0", ": '" + now + "'").replace(": T1", ": '" + now.plusSeconds(60) + "'");
         Pod pod = cluster.pod(member);
         pod.setStatus(client.getKubernetesSerialization().unmarshal("---\n{" + fields + "}", PodStatus.class));
         client.resource(pod).updateStatus();

@@ -136,10 +136,20 @@ final class SimulatedCluster {
     boolean majorityHasData() {
         long withData = voters().stream()
                 .filter(name -> claims.containsKey(name)
-                        || !members.get(name).started
+                        || (!members.get(name).started && canStartAfresh(name))
                         || (pods.containsKey(name) && alive(pods.get(name)) && !doomed(pods.get(name))))
                 .count();
         return withData > voters().size() / 2;
+    }
+
+    /** The operator keeps a new voter's pod once that has run: it may hold the only usable copy of an acknowledged write. */
+    private boolean canStartAfresh(String name) {
+        Pod pod = pods.get(name);
+        return pod == null
+                || !alive(pod)
+                || !doomed(pod)
+                || voters().size() == 2
+                || flags(name, pod).contains(Flag.PENDING);
     }
 
     private static boolean alive(Pod pod) {
