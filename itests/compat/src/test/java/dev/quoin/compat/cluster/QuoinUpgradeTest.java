@@ -11,6 +11,7 @@ import dev.quoin.itests.support.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -91,11 +92,11 @@ final class QuoinUpgradeTest {
             assertThat(earlierQuoin(first, "bundles")).containsPattern("(?m)^dev.quoin.v3 .* yes");
         }
         assertAllMembersHave(load);
-        assertThat(first.print(ROOT, "endpoint", "hashkv", "--cluster", "-w", "fields")
-                        .lines()
-                        .filter(line -> line.startsWith("\"Hash\"")))
-                .hasSize(3)
-                .satisfies(hashes -> assertThat(Set.copyOf(hashes)).hasSize(1));
+        Set<String> hashes = new HashSet<>();
+        for (Server member : cluster.members()) {
+            hashes.add(member.print(ROOT, "endpoint", "hashkv").strip().replaceFirst(".*, ", ""));
+        }
+        assertThat(hashes).singleElement().asString().matches("\\d+");
     }
 
     /** One member on each engine, with authentication on. Returns a lease. */
