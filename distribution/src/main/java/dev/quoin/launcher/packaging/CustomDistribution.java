@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,7 +133,8 @@ public final class CustomDistribution {
             if (!Files.exists(place)) {
                 continue;
             }
-            try (Stream<Path> all = Files.walk(place)) {
+            // In the Debian package, etc is a link.
+            try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
                 for (Path file : all.filter(Files::isRegularFile).toList()) {
                     files.put(slashed(home.relativize(file)), file);
                 }

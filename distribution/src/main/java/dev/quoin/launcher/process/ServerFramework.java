@@ -194,12 +194,12 @@ public final class ServerFramework {
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
             context.addServiceListener(
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
-            Updates updates = new Updates(updatesDirectory);
+            Updates updates = new Updates(updatesDirectory, warnings);
             for (BundleEntry entry : bundles) {
                 install(context, entry, updates);
             }
             added.install(context, updates).forEach(bundle -> order.add(bundle, AddedBundles.START_LEVEL));
-            updates.warnOfUnused(warnings);
+            updates.warnOfUnused();
             List<Bundle> installed = order.bundles();
             check.check(installed);
             framework.start();

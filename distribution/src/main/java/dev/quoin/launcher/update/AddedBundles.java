@@ -9,11 +9,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.Version;
 
 /**
  * Repeats {@code quoin bundle install} and {@code uninstall} at a start. The directory holds the installed jars, and for each
@@ -37,12 +42,40 @@ public final class AddedBundles {
         this.warnings = warnings;
     }
 
-    /** Whether a jar of the distribution is to be left out. That holds for every version of it, so that an upgrade keeps it out. */
+    /**
+     * Whether a jar of the distribution is to be left out. That holds for every version of it, so that an upgrade keeps it out. But if an
+     * earlier version was uninstalled and then installed again by command, this one takes its place.
+     */
     public boolean isUninstalled(Path jar) throws Refusal {
-        String artifact = withoutVersion(String.valueOf(jar.getFileName()));
-        return files(directory, ".jar" + UNINSTALLED).stream()
-                .anyMatch(marker ->
-                        withoutVersion(String.valueOf(marker.getFileName())).equals(artifact));
+        String name = String.valueOf(jar.getFileName());
+        List<String> markers = files(directory, ".jar" + UNINSTALLED).stream()
+                .map(marker -> String.valueOf(marker.getFileName()))
+                .filter(marker -> withoutVersion(marker).equals(withoutVersion(name)))
+                .toList();
+        return markers.contains(name + UNINSTALLED) || (!markers.isEmpty() && !hasEarlierCopy(jar));
+    }
+
+    private boolean hasEarlierCopy(Path jar) {
+        try {
+            Attributes own = manifest(jar);
+            String symbolicName =
+                    String.valueOf(own.getValue(Constants.BUNDLE_SYMBOLICNAME)).split(";", -1)[0];
+            Attributes added = manifest(Objects.requireNonNull(directory).resolve(symbolicName.strip() + ".jar"));
+            return version(added).compareTo(version(own)) < 0;
+        } catch (IOException | IllegalArgumentException noSuchCopy) {
+            return false;
+        }
+    }
+
+    private static Attributes manifest(Path jar) throws IOException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            Manifest manifest = file.getManifest();
+            return manifest == null ? new Attributes() : manifest.getMainAttributes();
+        }
+    }
+
+    private static Version version(Attributes manifest) {
+        return Version.parseVersion(manifest.getValue(Constants.BUNDLE_VERSION));
     }
 
     private static String withoutVersion(String fileName) {

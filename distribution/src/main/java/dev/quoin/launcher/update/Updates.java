@@ -30,11 +30,18 @@ public final class Updates {
     private static final String REPLACES = ".replaces-";
 
     private final Set<Path> unused = new TreeSet<>();
+    private final Consumer<String> warnings;
     private final List<Bundle> installed = new ArrayList<>();
 
     /** @param directory null or nonexistent if there are no updates */
-    public Updates(@Nullable String directory) throws Refusal {
-        unused.addAll(AddedBundles.jars(directory == null ? null : Path.of(directory)));
+    public Updates(@Nullable String directory, Consumer<String> warnings) {
+        this.warnings = warnings;
+        try {
+            unused.addAll(AddedBundles.jars(directory == null ? null : Path.of(directory)));
+        } catch (Refusal unreadable) {
+            warnings.accept(
+                    "no bundle update is applied: " + unreadable.reason() + "; correct its permissions and restart");
+        }
     }
 
     /** The bundles that were installed from an updated jar. */
@@ -58,7 +65,7 @@ public final class Updates {
     }
 
     /** Reports the updates that replace none of the jars installed so far. */
-    public void warnOfUnused(Consumer<String> warnings) {
+    public void warnOfUnused() {
         for (Path update : unused) {
             String reason = name(update).contains(REPLACES)
                     ? "the jar that it replaced has changed, or is not among the chosen features"

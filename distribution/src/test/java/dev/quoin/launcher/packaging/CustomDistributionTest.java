@@ -66,6 +66,14 @@ class CustomDistributionTest {
     }
 
     @Test
+    void takesTheSettingsFromALinkedDirectory() throws IOException {
+        file("etc/com.example.cfg", "a=b");
+        Files.createSymbolicLink(home.resolve("etc"), Files.move(home.resolve("etc"), directory.resolve("settings")));
+        assertThat(run("--features=few", "--output", archive().toString())).isZero();
+        assertThat(read(archive())).containsEntry("mine/etc/com.example.cfg", "a=b");
+    }
+
+    @Test
     void holdsTheChosenToolsAndWithoutAChoiceAll() throws IOException {
         String[] operator = {"mine/bin/etcd-operator", "mine/lib/operator.jar", "mine/lib/operator/a.jar"};
         for (String name : operator) {

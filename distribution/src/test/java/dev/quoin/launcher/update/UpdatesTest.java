@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,9 +75,9 @@ final class UpdatesTest {
     @Test
     void theUpdateOfAnAddedBundleStaysInForce() throws Exception {
         Files.writeString(updates.resolve("com.example.audit.jar"), "update");
-        Updates stored = new Updates(updates.toString());
+        Updates stored = new Updates(updates.toString(), warnings::add);
         stored.installAdded(context, directory.resolve("com.example.audit.jar"));
-        stored.warnOfUnused(warnings::add);
+        stored.warnOfUnused();
         assertThat(installed).containsExactly("update");
         assertThat(warnings).isEmpty();
     }
@@ -91,9 +93,30 @@ final class UpdatesTest {
         assertThat(added.isUninstalled(Path.of("v2-1.0.0.jar"))).isFalse();
     }
 
+    @Test
+    void aBundleThatWasUninstalledAndInstalledAgainIsUpgraded() throws Exception {
+        Files.createFile(directory.resolve("v3-0.1.0-SNAPSHOT.jar.uninstalled"));
+        writeBundle(jar, "1.0.0");
+        AddedBundles added = new AddedBundles(directory.toString(), warnings::add);
+        writeBundle(directory.resolve("dev.quoin.v3.jar"), "1.0.1");
+        assertThat(added.isUninstalled(jar)).isTrue();
+        writeBundle(directory.resolve("dev.quoin.v3.jar"), "0.1.0.SNAPSHOT");
+        assertThat(added.isUninstalled(jar)).isFalse();
+        Files.createFile(directory.resolve("v3-1.0.0.jar.uninstalled"));
+        assertThat(added.isUninstalled(jar)).isTrue();
+    }
+
+    private static void writeBundle(Path file, String version) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Bundle-SymbolicName", "dev.quoin.v3;singleton:=true");
+        manifest.getMainAttributes().putValue("Bundle-Version", version);
+        new JarOutputStream(Files.newOutputStream(file), manifest).close();
+    }
+
     private void start() throws Refusal {
-        Updates stored = new Updates(updates.toString());
+        Updates stored = new Updates(updates.toString(), warnings::add);
         stored.install(context, jar, "location");
-        stored.warnOfUnused(warnings::add);
+        stored.warnOfUnused();
     }
 }
