@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
  * The image that a member runs, and the etcd version that it behaves as.
  *
  * @param reference the container's image
- * @param version for the status and events: {@code spec.version} without a leading {@code v}, else the image's tag or digest
+ * @param version for the status and events: {@code spec.version} if it is one of etcd, else the image's tag or digest; without a
+ *     leading {@code v}
  * @param level a minor version of etcd such as {@code 3.5}, or {@link #NO_LEVEL}
  */
 public record MemberImage(String reference, String version, String level) {

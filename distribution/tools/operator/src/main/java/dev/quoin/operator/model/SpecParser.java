@@ -133,7 +133,8 @@ final class SpecParser {
             throw new InvalidSpecException(
                     "spec.image", "must be NAME:TAG, NAME@sha256:DIGEST or NAME:TAG@sha256:DIGEST");
         }
-        if (!orDefault(spec.version(), "").isEmpty()) {
+        if (!orDefault(spec.version(), "").isEmpty()
+                && MemberImage.minorOf(version).isPresent()) {
             return new MemberImage(image, version, MemberImage.levelOf(version));
         }
         String shown = parts.group("tag") == null

@@ -40,6 +40,7 @@ final class ClusterSpecTest {
             repository: q, version: 1.0.0, compatibilityLevel: '3.6'   | q:v1.0.0          | 1.0.0               | 3.6
             image: 'h:5000/q:v3.4.1'                                   | h:5000/q:v3.4.1   | 3.4.1               | none
             image: 'q:v1.0.0', repository: r, version: 3.4.23          | q:v1.0.0          | 3.4.23              | 3.4
+            image: 'q:v1.0.0', version: 0.1.0-SNAPSHOT                 | q:v1.0.0          | 1.0.0               | none
             image: 'q@DIGEST', compatibilityLevel: '3.7'               | q@DIGEST          | sha256:aaaaaaaaaaaa | 3.7
             image: 'q:stable@DIGEST'                                   | q:stable@DIGEST   | stable              | none
             """)
