@@ -18,7 +18,8 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      options: --init
+      # Some tests create namespaces.
+      options: --init --privileged
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -52,9 +53,16 @@ jobs:
           - name: Long tests
             run: .ci/run --full
           - name: Release
-            run: >-
-              apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven iproute2 systemd &&
-              distribution/release --output /tmp/release && itests/release/check /tmp/release
+            run: |
+              apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven iproute2 systemd
+              # The check needs a release's version. This commit is never pushed.
+              snapshot=$(sed -n 's|^  <version>\(.*\)-SNAPSHOT</version>|\1|p' pom.xml)
+              if [ -n "$snapshot" ]; then
+                git grep -lF "$snapshot-SNAPSHOT" | xargs sed -i "s/$snapshot-SNAPSHOT/$snapshot/g"
+                git -c user.name=ci -c user.email= commit -qam "Try $snapshot"
+              fi
+              distribution/release --output /tmp/release
+              itests/release/check /tmp/release
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
       # The upgrade test builds earlier releases from the history.
