@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Tools;
@@ -45,7 +46,7 @@ final class QuoinUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a66e5eef", "009135ff"})
-    void aRollingUpgradeAndTheWayBackLoseNothing(String release) throws Exception {
+    void rollingForwardBackAndForwardAgainLosesNothing(String release) throws Exception {
         earlier = Path.of("target/releases", release).toAbsolutePath();
         assertThat(earlier).as("run itests/compat/releases/build %s", release).isDirectory();
         boolean hasArchiver = Files.exists(earlier.resolve("system/dev/quoin/archive"));
@@ -86,10 +87,20 @@ final class QuoinUpgradeTest {
 
             for (Server member : cluster.members()) {
                 member.stop();
-                prepareForEarlierRelease(member);
+                prepareToGoBack(member, release);
                 restart(member, earlier, load);
             }
             assertThat(earlierQuoin(first, "bundles")).containsPattern("(?m)^dev.quoin.v3 .* yes");
+
+            boolean permanent = removeTtl(first);
+            assertThat(permanent).isEqualTo(release.equals("a66e5eef"));
+            load.awaitMore();
+            for (Server member : cluster.members()) {
+                restart(member, Distribution.HOME, load);
+                assertThat(member.page("/v2/keys/directory?quorum=true"))
+                        .contains("\"dir\":true")
+                        .matches(node -> node.contains("\"ttl\"") != permanent);
+            }
         }
         assertAllMembersHave(load);
         Set<String> hashes = new HashSet<>();
@@ -132,11 +143,20 @@ final class QuoinUpgradeTest {
         load.assertStored(member);
     }
 
-    private static void prepareForEarlierRelease(Server member) throws IOException {
-        String script =
-                "sed -n 's/^earlier-release-until //p' state > upgraded; sed -n 's/^rebuilt-to //p' state > rebuilt";
-        Program.output(new ProcessBuilder("sh", "-ec", script)
-                .directory(member.data().resolve("member/snap").toFile()));
+    /** Runs the manual's command. */
+    private static void prepareToGoBack(Server member, String release) throws IOException {
+        String page = Files.readString(Path.of("../../distribution/docs/upgrading-quoin.md"));
+        String command = page.split("To `" + release + "`:\n\n", -1)[1].split("\n\n", -1)[0];
+        Program.output("sh", "-c", command.replace("DATA_DIR", member.data().toString()));
+    }
+
+    /** Makes a v2 directory permanent, which only {@code a66e5eef} allows at this cluster version. Returns whether it did. */
+    private static boolean removeTtl(Server member) throws IOException {
+        String url = member.endpoint() + "/v2/keys/directory";
+        String[] form = {"Content-Type", "application/x-www-form-urlencoded"};
+        assertThat(Http.send("PUT", url, "dir=true&ttl=9000", form).statusCode())
+                .isEqualTo(201);
+        return Http.send("PUT", url, "dir=true&ttl=&prevExist=true", form).statusCode() == 200;
     }
 
     /** Bundles that were built against the earlier API, as its provider and as its consumer, work with this one. */
