@@ -97,6 +97,16 @@ final class Side implements Closeable {
         members = List.copyOf(ordered);
     }
 
+    /** As {@link #assignRoles}, but keeps the order if no member leads: on slow disks, etcd may elect none. */
+    void assignRolesIfLed() {
+        List<Server> ordered = new ArrayList<>(members);
+        members.stream()
+                .filter(Side::leads)
+                .findFirst()
+                .ifPresent(leader -> Collections.swap(ordered, 0, ordered.indexOf(leader)));
+        members = List.copyOf(ordered);
+    }
+
     /** By the metric, because etcd's Status call waits for a slow disk. */
     private static boolean leads(Server member) {
         return member.page("/metrics").contains("\netcd_server_is_leader 1");

@@ -34,9 +34,9 @@ final class Troubles {
         inject(side, member, SYNCS, "delay_exit=1000000");
     }
 
-    /** Kills the present leader, which becomes the first member of the table's line. */
+    /** Kills the present leader, which becomes the first member of the table's line; without one, the last leader. */
     static void killLeader(Side side) {
-        side.assignRoles();
+        side.assignRolesIfLed();
         side.members().get(0).kill();
     }
 

@@ -54,13 +54,17 @@ class DefragmentTest {
             for (int i = 0; i < REVISIONS; i++) {
                 revision = keys.fill(client, random);
             }
+            // Before the compaction, after which Xodus frees files by itself.
+            long before = bytes(data);
+            Path engines = data.resolve("member/snap/backend");
+            assertThat(engines.resolve("xodus-1")).isDirectory();
             client.keyValues()
                     .withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES)
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(revision)
                             .setPhysical(true)
                             .build());
-            long before = bytes(data);
+            long sizeBefore = client.status().getDbSize();
             PacedLoad load = new PacedLoad(client, keys, PER_SECOND, 0, 2);
             try (load) {
                 load.awaitPuts(PUTS_AROUND);
@@ -71,8 +75,10 @@ class DefragmentTest {
             }
             keys.check(client);
             assertThat(load.failures()).isEmpty();
+            assertThat((double) client.status().getDbSize()).isLessThan(KEPT_MAX * sizeBefore);
             // The old store is deleted piece by piece, after its last reader has ended.
-            Await.until("the space is freed", () -> bytes(data) < KEPT_MAX * before);
+            Await.until("the space is freed", () -> !Files.exists(engines.resolve("xodus-1")));
+            assertThat((double) bytes(data)).isLessThan(KEPT_MAX * before);
         }
     }
 
