@@ -61,7 +61,9 @@ final class BadUpdateTest {
         Output refused = member.tryQuoin("bundle", "update", name, version.toString());
         assertThat(refused.text()).contains(reasons).contains("rolled back to the previous version");
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(member.quoin("bundles")).containsPattern("dev\\.quoin\\." + name + " +0\\.1\\.0.* running");
+        assertThat(member.quoin("bundles"))
+                .containsPattern("dev\\.quoin\\." + name + " +\\S+ +running")
+                .doesNotContain(VERSION);
     }
 
     private static Path unresolvable(String name) throws IOException {

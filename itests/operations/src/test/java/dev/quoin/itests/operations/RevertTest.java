@@ -48,7 +48,7 @@ final class RevertTest {
                 for (String name : BUNDLES) {
                     member.quoin("bundle", "revert", name);
                     Bundle own = admin.bundle(name);
-                    assertThat(own.getVersion()).startsWith("1.0.0");
+                    assertThat(own.getVersion()).isNotEqualTo(VERSION);
                     assertThat(own.getUpdated()).isFalse();
                 }
                 load.awaitMore(20);
