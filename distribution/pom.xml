@@ -410,7 +410,7 @@
         <executions>
           <execution>
             <id>index</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>local-index</goal>
             </goals>
@@ -488,6 +488,23 @@
                 <argument>etcdctl=runtime,-scr</argument>
                 <!-- A point-in-time restore applies the log with a member's code. -->
                 <argument>operator=server,auth,storage-xodus,storage-mvstore,storage-memory,-scr</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- For a reproducible archive. -->
+          <execution>
+            <id>index-time</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.quoin.launcher.packaging.IndexTime</argument>
+                <argument>${project.build.directory}/quoin/index.xml</argument>
               </arguments>
             </configuration>
           </execution>

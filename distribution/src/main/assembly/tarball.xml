@@ -49,7 +49,6 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>*-${project.version}-sources.jar</include>
-        <include>*-${project.version}-javadoc.jar</include>
       </includes>
     </fileSet>
     <fileSet>

@@ -50,6 +50,14 @@ final class TarballIT {
     }
 
     @Test
+    void theIndexDoesNotHoldTheTimeOfTheBuild() {
+        assertThat(home.resolve("index.xml"))
+                .content()
+                .contains("dev.quoin.api")
+                .doesNotContain("increment=");
+    }
+
+    @Test
     void theApiHasItsSourcesAndJavadoc() throws IOException {
         assertHas("api", "sources", "dev/quoin/api/backend/Backend.java");
         assertHas("api", "javadoc", "dev/quoin/api/backend/Backend.html");
