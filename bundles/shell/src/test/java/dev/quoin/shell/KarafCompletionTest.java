@@ -19,12 +19,14 @@ import org.apache.karaf.shell.impl.console.SessionFactoryImpl;
 import org.apache.karaf.shell.support.parsing.DefaultParser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
 
 /** With the sessions of a real Karaf, and commands as it makes them of Gogo's. */
+@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafCompletionTest {
     private static final BundleEvent STARTED =
             new BundleEvent(BundleEvent.STARTED, answering(Bundle.class, (method, argument) -> null));

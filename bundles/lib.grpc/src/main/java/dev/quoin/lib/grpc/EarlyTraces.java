@@ -28,6 +28,8 @@ public final class EarlyTraces implements BundleActivator {
                 }
             }
         }
+        // Keeps the reason why it does not use Unsafe, as on Java 25.
+        Class.forName("io.netty.util.internal.PlatformDependent");
         Class.forName("io.netty.util.concurrent.ImmediateEventExecutor");
         Class.forName("io.netty.handler.codec.http.HttpObjectDecoder");
     }

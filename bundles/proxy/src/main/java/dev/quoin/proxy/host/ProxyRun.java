@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -37,7 +39,10 @@ public final class ProxyRun implements AutoCloseable {
 
     private ProxyRun(ProxyHost host, Opener opener) {
         this.host = host;
-        starter = new Thread(() -> open(opener), "proxy-start");
+        // Felix can keep a thread that has loaded another bundle's class, and from Java 19 on an ended thread keeps its
+        // task.
+        // A FutureTask drops its reference to this bundle when it is done.
+        starter = new Thread(new FutureTask<>(Executors.callable(() -> open(opener))), "proxy-start");
         starter.setDaemon(true);
     }
 
@@ -57,6 +62,9 @@ public final class ProxyRun implements AutoCloseable {
             if (!closed) {
                 host.fail(e.getMessage() == null ? e.toString() : e.getMessage());
             }
+        } catch (Error e) {
+            // The FutureTask would hide it.
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
         }
         if (closed) {
             release();

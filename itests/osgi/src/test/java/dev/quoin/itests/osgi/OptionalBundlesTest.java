@@ -67,8 +67,8 @@ final class OptionalBundlesTest {
         assertThat(member.failures()).isEmpty();
         client.close();
         member.close();
-        // The JDK's timer is started by Watched.
-        threads.awaitNoneBut("CompletableFutureDelayScheduler");
+        // The JDK's timer is started by Watched. From Java 25 on it belongs to the common pool.
+        threads.awaitNoneBut("CompletableFutureDelayScheduler", "ForkJoinPool.commonPool");
     }
 
     @Test
@@ -175,11 +175,13 @@ final class OptionalBundlesTest {
         Bundle bundle = framework.bundle(name);
         OldLoaders old = new OldLoaders();
         old.add(bundle);
-        List<Thread> others = named(names).toList();
+        // Not the threads themselves: from Java 19 on, one that has ended still holds its task.
+        List<Integer> others = named(names).map(System::identityHashCode).toList();
 
         interrupt(use, () -> framework.stop(name));
         await().atMost(Client.PATIENCE)
-                .untilAsserted(() -> assertThat(named(names)).isSubsetOf(others));
+                .untilAsserted(() ->
+                        assertThat(named(names)).allMatch(thread -> others.contains(System.identityHashCode(thread))));
         framework.start(name);
         interrupt(use, () -> update(framework, bundle));
         interrupt(use, () -> {
