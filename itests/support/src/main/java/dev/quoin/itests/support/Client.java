@@ -12,6 +12,7 @@ import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
@@ -108,6 +109,11 @@ public final class Client implements AutoCloseable {
     /** Dials at once, if the connection is lost, instead of waiting longer after each failure. */
     public void reconnect() {
         channel.resetConnectBackoff();
+    }
+
+    /** The connection, for other stubs. */
+    public Channel channel() {
+        return channel;
     }
 
     public WatchGrpc.WatchStub watches() {

@@ -1,20 +1,17 @@
 package dev.quoin.itests.support;
 
 import java.io.Closeable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What each directed link lets through. A link is named by its two members; bytes from one to the other go over connections
  * that either of them has dialed. Any thread.
  */
 public final class Links {
-
-    /** Longer than any test: a wait that ends is a wait for a change. */
-    private static final long FOR_EVER = Long.MAX_VALUE;
 
     /** What befalls the bytes of a link. */
     public enum Fate {
@@ -26,24 +23,26 @@ public final class Links {
         CUT
     }
 
-    private record Link(String from, String to) {}
+    private record Route(String from, String to) {}
 
-    private final Map<Link, Fate> fates = new HashMap<>();
-    private final Map<Link, Long> delays = new HashMap<>();
-    private final Map<Link, Set<Closeable>> connections = new HashMap<>();
+    private final Map<Route, Fate> fates = new HashMap<>();
+    private final Map<Route, Link> links = new HashMap<>();
+    private final Map<Route, Set<Closeable>> connections = new HashMap<>();
+    private Duration defaultLatency = Duration.ZERO;
+    private volatile boolean forwardsRefusals;
 
     /** Changes one direction. */
     public void set(String from, String to, Fate fate) {
         Set<Closeable> closing = Set.of();
         synchronized (this) {
-            Link link = new Link(from, to);
+            Route link = new Route(from, to);
             fates.put(link, fate);
             if (fate == Fate.CUT) {
                 closing = new HashSet<>(connections.getOrDefault(link, Set.of()));
             }
-            notifyAll();
         }
         closing.forEach(PeerProxy::closeQuietly);
+        link(from, to).hold(fate == Fate.HELD);
     }
 
     /** Changes both directions between two members. */
@@ -52,22 +51,52 @@ public final class Links {
         set(other, one, fate);
     }
 
-    /** Delays each run of bytes by so much. */
-    public synchronized void delay(String from, String to, long millis) {
-        delays.put(new Link(from, to), millis);
+    /** Sets the latency of one direction. */
+    public void delay(String from, String to, long millis) {
+        link(from, to).latency(Duration.ofMillis(millis));
     }
 
-    /** Opens all, without delay. */
+    /** Sets the round-trip time between two members. A new connection takes one round trip more. */
+    public void roundTrip(String one, String other, Duration time) {
+        link(one, other).latency(time.dividedBy(2));
+        link(other, one).latency(time.dividedBy(2));
+    }
+
+    /** Sets the round-trip time between all members, including those that join later. */
+    public synchronized void roundTrip(Duration time) {
+        defaultLatency = time.dividedBy(2);
+        links.values().forEach(link -> link.latency(defaultLatency));
+    }
+
+    /** Limits the bandwidth that the connections between two members share in each direction; 0 means no limit. */
+    public void bandwidth(String one, String other, long bitsPerSecond) {
+        link(one, other).bandwidth(bitsPerSecond);
+        link(other, one).bandwidth(bitsPerSecond);
+    }
+
+    /** Makes a member's peer URL refuse connections while the member does not listen. By default they are accepted and closed. */
+    public void forwardRefusals() {
+        forwardsRefusals = true;
+    }
+
+    boolean forwardsRefusals() {
+        return forwardsRefusals;
+    }
+
+    /** Opens all links, and removes their latencies and bandwidth limits. */
     public synchronized void heal() {
         fates.clear();
-        delays.clear();
-        notifyAll();
+        roundTrip(Duration.ZERO);
+        for (Link link : links.values()) {
+            link.bandwidth(0);
+            link.hold(false);
+        }
     }
 
     /** Takes a new connection in, for both its directions; false if it must not be. */
     synchronized boolean admit(String one, String other, Closeable connection) {
-        Link there = new Link(one, other);
-        Link back = new Link(other, one);
+        Route there = new Route(one, other);
+        Route back = new Route(other, one);
         if (fate(there) == Fate.CUT || fate(back) == Fate.CUT) {
             return false;
         }
@@ -78,26 +107,19 @@ public final class Links {
 
     /** Forgets a connection that has ended. */
     synchronized void dismiss(String one, String other, Closeable connection) {
-        connections.getOrDefault(new Link(one, other), new HashSet<>()).remove(connection);
-        connections.getOrDefault(new Link(other, one), new HashSet<>()).remove(connection);
+        connections.getOrDefault(new Route(one, other), new HashSet<>()).remove(connection);
+        connections.getOrDefault(new Route(other, one), new HashSet<>()).remove(connection);
     }
 
-    /** Waits as long as bytes read now have to wait. */
-    synchronized void pass(String from, String to) throws InterruptedException {
-        Link link = new Link(from, to);
-        long millis = delays.getOrDefault(link, 0L);
-        if (millis > 0) {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-            for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-                TimeUnit.NANOSECONDS.timedWait(this, left);
-            }
-        }
-        while (fate(link) == Fate.HELD) {
-            wait(FOR_EVER);
-        }
+    synchronized Link link(String from, String to) {
+        return links.computeIfAbsent(new Route(from, to), route -> {
+            Link link = new Link();
+            link.latency(defaultLatency);
+            return link;
+        });
     }
 
-    private Fate fate(Link link) {
+    private Fate fate(Route link) {
         return fates.getOrDefault(link, Fate.OPEN);
     }
 }

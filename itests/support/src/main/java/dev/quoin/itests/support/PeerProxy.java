@@ -2,8 +2,7 @@ package dev.quoin.itests.support;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -11,19 +10,23 @@ import java.net.Socket;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Stands before one member's peer port and forwards what the others' links let through. */
 final class PeerProxy implements Closeable {
 
-    private static final int BUFFER_BYTES = 64 << 10;
-    private static final int BACKLOG = 128;
+    private static final int BACKLOG = 1_024;
+    private static final long POLL_MILLIS = 20;
 
     private final String member;
+    private final int port;
     private final int target;
     private final Links links;
     private final SocketOwners owners;
-    private final ServerSocket front;
     private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
+    private ServerSocket front;
+    private volatile boolean closed;
 
     /**
      * Begins to listen.
@@ -33,29 +36,57 @@ final class PeerProxy implements Closeable {
      */
     PeerProxy(String member, int port, int target, Links links, SocketOwners owners) throws IOException {
         this.member = member;
+        this.port = port;
         this.target = target;
         this.links = links;
         this.owners = owners;
-        front = new ServerSocket();
-        front.setReuseAddress(true);
-        front.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), BACKLOG);
+        front = listen(port);
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        ServerSocket listener = new ServerSocket();
+        listener.setReuseAddress(true);
+        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), BACKLOG);
+        return listener;
     }
 
     /** Serves until it is closed. */
-    PeerProxy start() {
-        daemon("accept", this::accept);
+    synchronized PeerProxy start() {
+        ServerSocket listener = front;
+        daemon("accept", () -> accept(listener));
         return this;
     }
 
-    private void accept() {
-        while (!front.isClosed()) {
+    private void accept(ServerSocket listener) {
+        while (!listener.isClosed()) {
             try {
-                Socket dialed = front.accept();
+                Socket dialed = listener.accept();
                 daemon("dial", () -> forward(dialed));
             } catch (IOException e) {
                 // Closed, or out of descriptors, which the test will notice.
             }
         }
+        while (!closed && !reopen()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+    }
+
+    /** Listens again if the member does. */
+    private synchronized boolean reopen() {
+        try {
+            if (!closed) {
+                new Socket(InetAddress.getLoopbackAddress(), target).close();
+                front = listen(port);
+                start();
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private synchronized void stopListening() {
+        closeQuietly(front);
     }
 
     private void forward(Socket dialed) {
@@ -75,14 +106,21 @@ final class PeerProxy implements Closeable {
         }
         open.add(both);
         try {
+            Link inbound = links.link(dialer.get(), member);
+            Link outbound = links.link(member, dialer.get());
+            SocketPump.awaitHandshake(inbound, outbound);
             onward.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
             dialed.setTcpNoDelay(true);
             onward.setTcpNoDelay(true);
-            Thread back = daemon("back", () -> pump(onward, dialed, member, dialer.get(), both));
-            pump(dialed, onward, dialer.get(), member, both);
+            Thread back = daemon("back", () -> pump(onward, dialed, outbound, both));
+            pump(dialed, onward, inbound, both);
             back.join();
+        } catch (ConnectException e) {
+            if (links.forwardsRefusals()) {
+                stopListening();
+            }
         } catch (IOException | InterruptedException e) {
-            // The member does not listen, or the connection was closed meanwhile.
+            // The connection was closed meanwhile.
         } finally {
             closeQuietly(both);
             open.remove(both);
@@ -90,16 +128,10 @@ final class PeerProxy implements Closeable {
         }
     }
 
-    private void pump(Socket from, Socket to, String source, String sink, Closeable both) {
-        byte[] buffer = new byte[BUFFER_BYTES];
+    private static void pump(Socket from, Socket to, Link link, Closeable both) {
         try {
-            InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                links.pass(source, sink);
-                out.write(buffer, 0, read);
-            }
-            links.pass(source, sink);
+            new SocketPump(from, to, link).run();
+            link.awaitRelease();
             to.shutdownOutput();
         } catch (IOException | InterruptedException e) {
             closeQuietly(both);
@@ -124,7 +156,8 @@ final class PeerProxy implements Closeable {
 
     @Override
     public void close() {
-        closeQuietly(front);
+        closed = true;
+        stopListening();
         open.forEach(PeerProxy::closeQuietly);
     }
 }

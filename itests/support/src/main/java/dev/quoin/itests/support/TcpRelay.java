@@ -4,18 +4,19 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Stands on loopback in front of a server, and makes it look dead or hung. */
+/** Stands on loopback in front of a server, and makes it look distant, dead or hung. */
 public final class TcpRelay implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener = new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private volatile CountDownLatch flowing = new CountDownLatch(0);
+    private final Link toServer = new Link();
+    private final Link toClient = new Link();
     private volatile boolean cut;
 
     public TcpRelay(int target) throws IOException {
@@ -24,31 +25,44 @@ public final class TcpRelay implements AutoCloseable {
                 Socket front = listener.accept();
                 Socket back = new Socket(InetAddress.getLoopbackAddress(), target);
                 sockets.addAll(List.of(front, back));
-                copy(front, back);
-                copy(back, front);
+                copy(front, back, toServer);
+                copy(back, front, toClient);
             }
         });
     }
 
-    private void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, Link link) {
         var unused = threads.submit(() -> {
             try (from;
                     to) {
                 to.setTcpNoDelay(true);
-                byte[] buffer = new byte[64 << 10];
-                for (int count = 0;
-                        count >= 0 && !cut;
-                        count = from.getInputStream().read(buffer)) {
-                    flowing.await();
-                    to.getOutputStream().write(buffer, 0, count);
+                SocketPump.awaitHandshake(toServer, toClient);
+                if (!cut) {
+                    new SocketPump(from, to, link).run();
                 }
                 return true;
             }
         });
     }
 
+    public int port() {
+        return listener.getLocalPort();
+    }
+
     public String url() {
-        return "http://127.0.0.1:" + listener.getLocalPort();
+        return "http://127.0.0.1:" + port();
+    }
+
+    /** Sets the round-trip time. A new connection takes one round trip more. */
+    public void roundTrip(Duration time) {
+        toServer.latency(time.dividedBy(2));
+        toClient.latency(time.dividedBy(2));
+    }
+
+    /** Limits the bandwidth that all connections share in each direction; 0 means no limit. */
+    public void bandwidth(long bitsPerSecond) {
+        toServer.bandwidth(bitsPerSecond);
+        toClient.bandwidth(bitsPerSecond);
     }
 
     /** Drops all connections, and new ones until {@link #restore}. */
@@ -61,19 +75,24 @@ public final class TcpRelay implements AutoCloseable {
 
     /** Keeps connections open but passes nothing on until {@link #restore}. */
     public void hang() {
-        flowing = new CountDownLatch(1);
+        hold(true);
     }
 
     public void restore() {
         cut = false;
-        flowing.countDown();
+        hold(false);
+    }
+
+    private void hold(boolean held) {
+        toServer.hold(held);
+        toClient.hold(held);
     }
 
     @Override
     public void close() throws IOException {
         listener.close();
         cut();
-        flowing.countDown();
+        hold(false);
         threads.shutdown();
     }
 }
