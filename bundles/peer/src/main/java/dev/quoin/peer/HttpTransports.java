@@ -11,6 +11,7 @@ import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.peer.http.Dialer;
+import dev.quoin.peer.http.InjectedDelays;
 import dev.quoin.peer.http.PeerLoops;
 import dev.quoin.peer.http.PooledRequests;
 import java.util.concurrent.CountDownLatch;
@@ -26,13 +27,16 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     private final Clock clock;
     private final Gate gate;
     private final RaftHandler handler;
-    private final PeerRequests requests = new PooledRequests(this::dialer);
+    private final PooledRequests requests = new PooledRequests(() -> dialers().requests());
+    private final InjectedDelays delays = new InjectedDelays();
     private volatile @Nullable PeerTls tls;
     private final RelayedMeters meters = new RelayedMeters();
-    private @Nullable PeerLoops loops;
-    private @Nullable Dialer dialer;
+    private @Nullable Dialers dialers;
     private @Nullable HttpTransport open;
     private boolean closed;
+
+    /** Each has its own threads, so that the lookups and TLS handshakes of a burst of requests delay no Raft message. */
+    private record Dialers(Dialer raft, Dialer requests) {}
 
     /** @param gate the gate that all outgoing peer connections pass */
     HttpTransports(Clock clock, Gate gate) {
@@ -64,6 +68,10 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         return tls;
     }
 
+    InjectedDelays delays() {
+        return delays;
+    }
+
     RelayedMeters meters() {
         return meters;
     }
@@ -73,12 +81,9 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         if (open != null) {
             open.close();
         }
-        Dialer through = dialer();
-        PeerLoops started = loops;
-        if (started == null) {
-            throw new IllegalStateException("no threads");
-        }
-        TransportContext context = new TransportContext(started, through, requests, clock, meters);
+        Dialer through = dialers().raft();
+        requests.dialTimeout(Dialer.timeoutMillis(local));
+        TransportContext context = new TransportContext(through.loops(), through, requests, clock, meters);
         HttpTransport transport = new HttpTransport(local, receiver, context, handler);
         open = transport;
         return transport;
@@ -93,33 +98,35 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     @Override
     public void close() {
         firstTls.countDown();
-        PeerLoops ending;
+        requests.close();
+        Dialers ending;
         synchronized (this) {
             closed = true;
             if (open != null) {
                 open.close();
             }
-            ending = loops;
-            loops = null;
+            ending = dialers;
+            dialers = null;
         }
         if (ending != null) {
             // Closes the connections explicitly: an event loop that shuts down while busy leaves them open.
             var unused = gate.closeAll();
-            ending.close();
+            ending.requests().loops().close();
+            ending.raft().loops().close();
         }
     }
 
-    private synchronized Dialer dialer() {
+    private synchronized Dialers dialers() {
         if (closed) {
             throw new IllegalStateException("the peer transport is closed");
         }
-        Dialer known = dialer;
-        if (known == null) {
-            PeerLoops started = PeerLoops.start();
-            loops = started;
-            known = new Dialer(started, this::awaitTls, gate, new ProxyRules(System.getenv()));
-            dialer = known;
+        if (dialers == null) {
+            dialers = new Dialers(dialer(PeerLoops.start()), dialer(PeerLoops.start(1)));
         }
-        return known;
+        return dialers;
+    }
+
+    private Dialer dialer(PeerLoops loops) {
+        return new Dialer(loops, this::awaitTls, gate, new ProxyRules(System.getenv()), delays);
     }
 }

@@ -15,6 +15,7 @@ import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.gocompat.netty.Gate;
+import java.util.function.ToLongFunction;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -53,6 +54,19 @@ public final class PeerComponent implements PeerTransports, StreamingHttpHandler
 
     void unbindIsolated(Runnable marker) {
         gate.open();
+    }
+
+    /** A fault for tests: delays the outgoing peer connections while the service is registered. */
+    @Reference(
+            target = "(quoin.peer.delay=true)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC)
+    void bindDelays(ToLongFunction<String> roundTripNanos) {
+        transports.delays().bind(roundTripNanos);
+    }
+
+    void unbindDelays(ToLongFunction<String> roundTripNanos) {
+        transports.delays().unbind(roundTripNanos);
     }
 
     @Reference(

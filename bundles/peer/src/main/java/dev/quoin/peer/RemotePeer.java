@@ -64,7 +64,7 @@ final class RemotePeer {
                 new Pipeline(local, picker, context.dialer(), status, meters, new PipelineReports(id, receiver));
         this.snapshots = new SnapshotSender(local, context.sending(), picker, status, meters, receiver);
         EventLoop loop = context.loops().loops().next();
-        Absence absence = new Absence(() -> receiver.departed(id));
+        Absence absence = new Absence(() -> streams() > 0, () -> receiver.departed(id));
         this.readers = List.of(
                 reader(StreamType.MSG_APP_V2, context, loop, absence),
                 reader(StreamType.MESSAGE, context, loop, absence));

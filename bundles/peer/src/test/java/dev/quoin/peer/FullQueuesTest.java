@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FullQueuesTest {
     private static final String REPORT = "unreachable 2";
     private static final Message BEAT = Message.of(MessageType.HEARTBEAT, 2, 1, 5);
+    private static final byte[] MEBIBYTE = new byte[1 << 20];
 
     @TempDir
     Path directory;
@@ -44,13 +45,13 @@ final class FullQueuesTest {
 
     @Test
     void aStreamHolds4096Messages() {
-        attachStuckStream();
+        attachStuckStream("message", BEAT);
         assertHolds(4_096, BEAT);
     }
 
     @Test
     void aStreamHolds64MebibytesOfMessages() {
-        attachStuckStream();
+        attachStuckStream("message", BEAT);
         // A little less than 1 MiB, for what a message takes beside its data; all of them share the array.
         Entry entry = new Entry(EntryType.NORMAL, 5, 1, new byte[(1 << 20) - 1_024]);
         assertHolds(
@@ -63,8 +64,49 @@ final class FullQueuesTest {
     }
 
     @Test
+    void theStreamOfAppendsHoldsAllThatALeaderHasInFlight() {
+        attachStuckStream("msgapp", append(0));
+        long mebibytesInFlight = Math.min(64, Runtime.getRuntime().maxMemory() / 32 >> 20);
+        for (int index = 1; index <= mebibytesInFlight + 1; index++) {
+            one.transport().send(List.of(append(index)));
+        }
+        assertThat(one.recorder.events).doesNotContain(REPORT);
+    }
+
+    @Test
+    void aRepeatedAppendWaitsOnlyOnce() {
+        Caller reader = attachStuckStream("msgapp", append(0));
+        for (int index : new int[] {1, 1, 1, 1, 2}) {
+            one.transport().send(List.of(append(index)));
+        }
+        for (long before = 0; before < reader.written; reader.resume.run()) {
+            before = reader.written;
+        }
+        assertThat(reader.written / MEBIBYTE.length).isEqualTo(3);
+    }
+
+    @Test
+    void aLargeMessageIsWrittenInSlicesThatEachHaveTheWriteTimeout() {
+        Caller reader = attachStuckStream("msgapp", append(0));
+        assertThat(reader.written).isEqualTo(256 << 10);
+        reader.resume.run();
+        assertThat(reader.written).isEqualTo(512 << 10);
+    }
+
+    private static Message append(long index) {
+        return Message.builder(MessageType.APP)
+                .to(2)
+                .from(1)
+                .term(5)
+                .logTerm(5)
+                .index(index)
+                .entries(List.of(new Entry(EntryType.NORMAL, 5, index + 1, MEBIBYTE)))
+                .build();
+    }
+
+    @Test
     void withoutAStreamFourRequestsAreUnderWayAnd64Wait() {
-        // Connections that never come about, instead of answers: those are waited for during 10 s only.
+        // Connections that never come about, instead of answers: those are waited for a limited time only.
         CompletableFuture<SSLEngine> never = new CompletableFuture<>();
         one.transports.secure((host, port) -> never.join());
         one.transport().putPeer(2, List.of("https://127.0.0.1:1"));
@@ -101,12 +143,14 @@ final class FullQueuesTest {
         assertThat(one.recorder.events).contains(REPORT);
     }
 
-    /** Lets member 2 read the stream of messages, and stop with the first one, which waits no longer in the queue. */
-    private void attachStuckStream() {
+    /** Lets member 2 read a stream, and stop with the first message, which waits no longer in the queue. */
+    private Caller attachStuckStream(String type, Message first) {
         one.transport().putPeer(2, List.of("http://127.0.0.1:1"));
-        one.transports.handler().handle(request("GET", "/raft/stream/message/2", new byte[0]), new Caller());
+        Caller caller = new Caller();
+        one.transports.handler().handle(request("GET", "/raft/stream/" + type + "/2", new byte[0]), caller);
         assertThat(one.streamsTo(2)).isEqualTo(1);
-        one.transport().send(List.of(BEAT));
+        one.transport().send(List.of(first));
+        return caller;
     }
 
     private static HttpRequest request(String method, String path, byte[] body) {
@@ -118,9 +162,11 @@ final class FullQueuesTest {
         return new HttpRequest(method, path, Map.of(), headers, body, "peer", "127.0.0.1:1", "");
     }
 
-    /** Another member's end of a connection: keeps the status of an answer, and never takes more of a stream. */
+    /** Another member's end of a connection: keeps the status of an answer, and takes more of a stream only when resumed. */
     private static final class Caller implements HttpResponder, HttpBody {
         private int status;
+        private long written;
+        private Runnable resume = () -> {};
 
         @Override
         public void respond(int code, Map<String, String> headers, byte[] body) {
@@ -135,11 +181,14 @@ final class FullQueuesTest {
 
         @Override
         public boolean write(byte[] part) {
+            written += part.length;
             return false;
         }
 
         @Override
-        public void onWritable(Runnable task) {}
+        public void onWritable(Runnable task) {
+            resume = task;
+        }
 
         @Override
         public boolean open() {

@@ -85,6 +85,11 @@ final class TestMember implements AutoCloseable {
         transport = open();
     }
 
+    /** Closes the listener and the connections that it accepted. Those that this member opened stay. */
+    void closePort() {
+        port.close();
+    }
+
     @Override
     public void close() {
         transport.close();

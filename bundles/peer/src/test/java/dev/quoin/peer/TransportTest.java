@@ -222,8 +222,16 @@ final class TransportTest {
             Await.until("the second is refused", second.closed::get);
         };
         one.transport().sendSnapshot(snapshot(9, new byte[10]), first);
-        one.recorder.awaitEvent("snapshot 2 true");
-        assertThat(second.closed).isTrue();
+        Await.until("both outcomes", () -> snapshotOutcomes().size() == 2);
+        assertThat(snapshotOutcomes()).containsExactlyInAnyOrder("snapshot 2 false", "snapshot 2 true");
+        assertThat(two.recorder.messages).containsExactly(snapshot(9, new byte[10]));
+        assertThat(directory.resolve("2").toFile().list()).containsExactly("9 of test-state");
+    }
+
+    private List<String> snapshotOutcomes() {
+        return one.recorder.events.stream()
+                .filter(event -> event.startsWith("snapshot"))
+                .toList();
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +23,18 @@ public final class Connections implements AutoCloseable {
     /** Between the 4 s from one probe to the next, and the 5 s after which etcd closes an idle connection. */
     private static final int IDLE_MILLIS_MAX = 4_500;
 
-    private static final int IDLE_MAX = 64;
+    /** Enough to keep all connections of a burst on one path for the next burst, beside those of other paths. */
+    private static final int IDLE_MAX = 2 * RequestQueues.IN_FLIGHT_MAX;
 
     private final Dialer dialer;
     private final MemberUrl url;
-    private final long dialMillis;
+    private final LongSupplier dialMillis;
     private final Deque<Idle> idle = new ArrayDeque<>();
     private boolean closed;
 
     private record Idle(Channel channel, ScheduledFuture<?> end) {}
 
-    public Connections(Dialer dialer, MemberUrl url, long dialMillis) {
+    public Connections(Dialer dialer, MemberUrl url, LongSupplier dialMillis) {
         this.dialer = dialer;
         this.url = url;
         this.dialMillis = dialMillis;
@@ -60,7 +62,7 @@ public final class Connections implements AutoCloseable {
     }
 
     private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
-        return dialer.dial(url, Math.min(dialMillis, timeoutMillis))
+        return dialer.dial(url, Math.min(dialMillis.getAsLong(), timeoutMillis))
                 .thenCompose(channel -> exchange(channel, request.get(), timeoutMillis, bodyBytesMax));
     }
 

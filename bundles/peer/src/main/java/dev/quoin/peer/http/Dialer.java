@@ -2,6 +2,7 @@ package dev.quoin.peer.http;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.net.ProxyRules.Proxy;
@@ -48,16 +49,28 @@ public final class Dialer {
     private final Supplier<@Nullable PeerTls> tls;
     private final Gate gate;
     private final ProxyRules proxies;
+    private final InjectedDelays delays;
 
     /** @param tls may block for a while, and returns null if no service provides TLS */
     public Dialer(PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate, ProxyRules proxies) {
+        this(loops, tls, gate, proxies, new InjectedDelays());
+    }
+
+    public Dialer(
+            PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate, ProxyRules proxies, InjectedDelays delays) {
+        this.delays = delays;
         this.proxies = proxies;
         this.loops = loops;
         this.tls = tls;
         this.gate = gate;
     }
 
-    PeerLoops loops() {
+    /** How long a member waits for a TCP connection, as in etcd. The TLS handshake has its own limit. */
+    public static long timeoutMillis(LocalPeer local) {
+        return 1_000 + local.electionMillis();
+    }
+
+    public PeerLoops loops() {
         return loops;
     }
 
@@ -159,6 +172,7 @@ public final class Dialer {
         bootstrap.connect(address).addListener((ChannelFutureListener) connection -> {
             if (connection.isSuccess()) {
                 gate.admit(connection.channel());
+                delays.add(connection.channel(), attempt.url);
                 connected(attempt, connection.channel());
             } else if (attempt.addresses.isEmpty()) {
                 attempt.fail(connection.cause());

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This bundle's threads: event loops, a pool for DNS and certificate files, and a pool for snapshot transfers. */
+/** A set of threads: event loops, a pool for DNS and certificate files, and a pool for snapshot transfers. */
 public final class PeerLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoops.class);
     private static final int LOOPS_MAX = 4;
     private static final int LOOKUP_THREADS = 4;
-    private static final int LOOKUPS_WAITING_MAX = 256;
+    private static final int LOOKUPS_WAITING_MAX = 8 * RequestQueues.IN_FLIGHT_MAX;
     /** The most snapshots sent and received at a time. */
     private static final int TRANSFERS_MAX = 16;
 
@@ -35,6 +35,11 @@ public final class PeerLoops implements AutoCloseable {
 
     /** Starts the event loops. The pools start their threads on demand, and end them when idle. */
     public static PeerLoops start() {
+        return start(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()));
+    }
+
+    /** As {@link #start()}, with a given number of event loops. */
+    public static PeerLoops start(int count) {
         ThreadPoolExecutor lookups = new ThreadPoolExecutor(
                 LOOKUP_THREADS,
                 LOOKUP_THREADS,
@@ -50,7 +55,6 @@ public final class PeerLoops implements AutoCloseable {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 new DefaultThreadFactory("peer-snapshot", true));
-        int count = Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors());
         return new PeerLoops(
                 new MultiThreadIoEventLoopGroup(
                         count, new DefaultThreadFactory("peer", true), NioIoHandler.newFactory()),

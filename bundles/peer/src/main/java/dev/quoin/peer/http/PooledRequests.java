@@ -24,17 +24,31 @@ import java.util.function.Supplier;
  */
 public final class PooledRequests implements PeerRequests {
     private static final int BODY_BYTES_MAX = 64 << 20;
-    private static final long DIAL_MILLIS_MAX = 5_000;
+
+    /** The connect timeout until the election timeout is known. */
+    private static final long INITIAL_DIAL_MILLIS = 5_000;
 
     /** Beyond this many URLs all pools are closed, which forgets those of removed members. */
     private static final int URLS_MAX = 256;
 
     private final Supplier<Dialer> dialer;
     private final Map<MemberUrl, Connections> pools = new HashMap<>();
+    private final RequestQueues queues = new RequestQueues();
+    private volatile long dialMillis = INITIAL_DIAL_MILLIS;
 
     /** @param dialer called for each request, so that the threads start only on first use */
     public PooledRequests(Supplier<Dialer> dialer) {
         this.dialer = dialer;
+    }
+
+    /** Sets the connect timeout of later connections. */
+    public void dialTimeout(long millis) {
+        dialMillis = millis;
+    }
+
+    /** Fails the requests that wait for their turn, and all later ones. */
+    public void close() {
+        queues.close();
     }
 
     @Override
@@ -53,8 +67,11 @@ public final class PooledRequests implements PeerRequests {
             return CompletableFuture.failedFuture(new IOException(e.getMessage(), e));
         }
         long millis = Math.max(1, request.timeout().toMillis());
-        return pool(open, url)
-                .send(() -> head(url, request), millis, BODY_BYTES_MAX)
+        return queues.submit(
+                        url + request.path(),
+                        millis,
+                        open.loops().loops(),
+                        left -> pool(open, url).send(() -> head(url, request), left, BODY_BYTES_MAX))
                 .thenApply(PooledRequests::response);
     }
 
@@ -63,7 +80,7 @@ public final class PooledRequests implements PeerRequests {
             pools.values().forEach(Connections::close);
             pools.clear();
         }
-        return pools.computeIfAbsent(url, absent -> new Connections(open, url, DIAL_MILLIS_MAX));
+        return pools.computeIfAbsent(url, absent -> new Connections(open, url, () -> dialMillis));
     }
 
     private static FullHttpRequest head(MemberUrl url, PeerRequest request) {

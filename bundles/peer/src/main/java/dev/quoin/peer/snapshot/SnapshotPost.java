@@ -59,7 +59,7 @@ final class SnapshotPost {
     /** Sends the request. Returns the reason if the receiver did not accept it, else null. */
     @Nullable
     String run(Message message, ByteSource data, SnapshotCargo cargo) throws IOException {
-        Channel connected = await(dialer.dial(url, 1_000 + local.electionMillis()), 2 * RESPONSE_SECONDS_MAX);
+        Channel connected = await(dialer.dial(url, Dialer.timeoutMillis(local)), 2 * RESPONSE_SECONDS_MAX);
         channel = connected;
         CompletableFuture<Response> answer = new CompletableFuture<>();
         BodyChannel body = new BodyChannel(connected, answer);

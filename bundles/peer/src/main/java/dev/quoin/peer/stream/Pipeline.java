@@ -26,8 +26,8 @@ public final class Pipeline {
     private static final int REQUESTS_MAX = 4;
     private static final int WAITING_MAX = 64;
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
-    /** A member answers once Raft has taken the message. */
-    private static final long RESPONSE_MILLIS_MAX = 10_000;
+    /** 1 Mbit/s: a request is given the time that its body takes at this rate. */
+    private static final int BYTES_PER_MILLI_MIN = 125;
 
     private final LocalPeer local;
     private final UrlPicker picker;
@@ -87,7 +87,10 @@ public final class Pipeline {
     private void post(Message message) {
         byte[] body = MessageCodec.encode(message);
         Connections through = connections();
-        var unused = through.send(() -> request(through.url(), body), RESPONSE_MILLIS_MAX, RESPONSE_BYTES_MAX)
+        long millis = local.writeMillis()
+                + Math.max(local.readMillis(), 2 * local.electionMillis())
+                + body.length / BYTES_PER_MILLI_MIN;
+        var unused = through.send(() -> request(through.url(), body), millis, RESPONSE_BYTES_MAX)
                 .whenComplete((answer, failure) -> {
                     try {
                         finish(message, body.length, through.url(), answer, failure);
@@ -144,7 +147,7 @@ public final class Pipeline {
             if (current != null) {
                 current.close();
             }
-            current = new Connections(dialer, url, 1_000 + local.electionMillis());
+            current = new Connections(dialer, url, () -> Dialer.timeoutMillis(local));
             connections = current;
         }
         return current;

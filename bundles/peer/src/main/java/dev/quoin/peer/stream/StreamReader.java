@@ -94,7 +94,7 @@ public final class StreamReader {
         }
         dialledAt = System.nanoTime();
         MemberUrl url = picker.pick();
-        var unused = dialer.dial(url, 1_000 + local.electionMillis())
+        var unused = dialer.dial(url, Dialer.timeoutMillis(local))
                 .whenComplete((connected, failure) -> loop.execute(() -> {
                     if (connected != null) {
                         absence.connected(type);

@@ -6,8 +6,10 @@ import dev.quoin.peer.wire.Chunk;
 import dev.quoin.peer.wire.FrameEncoder;
 import dev.quoin.peer.wire.Outgoing;
 import dev.quoin.peer.wire.StreamType;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,7 +26,15 @@ public final class StreamWriter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamWriter.class);
     private static final int MESSAGES_WAITING_MAX = 4_096;
     private static final long BYTES_WAITING_MAX = 64L << 20;
-    /** The bytes encoded between two checks that the connection is writable. */
+
+    /**
+     * Twice the entry data that a leader has in flight to a follower, because this queue also counts the entries' headers.
+     * An overflow on a slow link would make the leader send all of it again.
+     */
+    private static final long APPEND_BYTES_WAITING_MAX = Math.max(
+            BYTES_WAITING_MAX, Math.min(128L << 20, Runtime.getRuntime().maxMemory() / 16));
+
+    /** The bytes written between two checks that the connection is writable. */
     private static final int BATCH_BYTES = 256 << 10;
 
     /** The result of {@link #offer}. */
@@ -39,6 +49,9 @@ public final class StreamWriter {
     private static final class Attached {
         final HttpBody body;
         final FrameEncoder encoder;
+
+        /** The encoded bytes that are not written yet. Confined to the connection's event loop. */
+        final Queue<ByteBuffer> unwritten = new ArrayDeque<>();
 
         /** When the connection became unwritable; 0 while it is writable. Confined to its event loop. */
         long stuckSinceNanos;
@@ -57,7 +70,7 @@ public final class StreamWriter {
     private final PeerMeters meters;
     private final Runnable unreachable;
 
-    private final Queue<Outgoing> queue = new ArrayDeque<>();
+    private final Deque<Outgoing> queue = new ArrayDeque<>();
     private long queuedBytes;
     private boolean draining;
     private @Nullable Attached attached;
@@ -83,8 +96,12 @@ public final class StreamWriter {
             if (to == null) {
                 return Offer.DETACHED;
             }
+            if (!queue.isEmpty() && message.repeats(queue.getLast())) {
+                return Offer.TAKEN;
+            }
+            long bytesMax = type == StreamType.MSG_APP_V2 ? APPEND_BYTES_WAITING_MAX : BYTES_WAITING_MAX;
             boolean full = queue.size() >= MESSAGES_WAITING_MAX
-                    || (!queue.isEmpty() && queuedBytes + message.bytes() > BYTES_WAITING_MAX);
+                    || (!queue.isEmpty() && queuedBytes + message.bytes() > bytesMax);
             if (full) {
                 return Offer.FULL;
             }
@@ -124,9 +141,10 @@ public final class StreamWriter {
         log("established TCP streaming connection with remote peer");
     }
 
+    /** Whether the other member reads this stream on a connection that is still open. */
     public boolean isAttached() {
         synchronized (queue) {
-            return attached != null;
+            return attached != null && attached.body.open();
         }
     }
 
@@ -197,26 +215,60 @@ public final class StreamWriter {
                 lost(to, "write");
                 return;
             }
-            List<Outgoing> batch = next(to);
-            if (batch.isEmpty()) {
+            boolean more = to.unwritten.isEmpty() ? encodeBatch(to) : isCurrent(to);
+            if (!more) {
                 return;
             }
-            long expected = 0;
-            for (Outgoing message : batch) {
-                expected += Chunk.expected(message.bytes());
-            }
-            Chunk chunk = new Chunk((int) Math.min(expected, BATCH_BYTES));
-            for (Outgoing message : batch) {
-                to.encoder.encode(message, chunk);
-            }
-            meters.sent(chunk.size());
-            if (!to.body.write(chunk.take())) {
+            if (!to.body.write(takeSlice(to.unwritten))) {
                 // Never 0, which means that the connection is writable.
                 to.stuckSinceNanos = System.nanoTime() | 1;
                 to.body.onWritable(() -> drain(to));
                 return;
             }
         }
+    }
+
+    private boolean isCurrent(Attached to) {
+        synchronized (queue) {
+            return attached == to;
+        }
+    }
+
+    /** Encodes the next queued messages. Returns false if there are none. */
+    private boolean encodeBatch(Attached to) {
+        List<Outgoing> batch = next(to);
+        if (batch.isEmpty()) {
+            return false;
+        }
+        long expected = 0;
+        for (Outgoing message : batch) {
+            expected += Chunk.expected(message.bytes());
+        }
+        Chunk chunk = new Chunk((int) Math.min(expected, BATCH_BYTES));
+        for (Outgoing message : batch) {
+            to.encoder.encode(message, chunk);
+        }
+        meters.sent(chunk.size());
+        to.unwritten.addAll(chunk.take());
+        return true;
+    }
+
+    /** A large message is written in slices, so that the write timeout limits a stall and not the whole transfer. */
+    private static List<ByteBuffer> takeSlice(Queue<ByteBuffer> unwritten) {
+        List<ByteBuffer> slice = new ArrayList<>(unwritten.size());
+        int room = BATCH_BYTES;
+        while (room > 0 && !unwritten.isEmpty()) {
+            ByteBuffer first = unwritten.element();
+            int count = Math.min(room, first.remaining());
+            if (count == first.remaining()) {
+                slice.add(unwritten.remove());
+            } else {
+                slice.add(first.slice(first.position(), count));
+                first.position(first.position() + count);
+            }
+            room -= count;
+        }
+        return slice;
     }
 
     private List<Outgoing> next(Attached to) {

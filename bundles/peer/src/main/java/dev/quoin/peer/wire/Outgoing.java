@@ -2,6 +2,7 @@ package dev.quoin.peer.wire;
 
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.MessageType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,20 @@ public final class Outgoing {
     /** The approximate memory that the message holds. */
     public long bytes() {
         return bytes;
+    }
+
+    /**
+     * Whether this is an append of the same entries as an earlier one. A leader that probes a follower repeats its append
+     * after every heartbeat, which is more than a slow link carries.
+     */
+    public boolean repeats(Outgoing earlier) {
+        Message other = earlier.message;
+        return message.type() == MessageType.APP
+                && other.type() == MessageType.APP
+                && message.term() == other.term()
+                && message.index() == other.index()
+                && !message.entries().isEmpty()
+                && message.entries().size() == other.entries().size();
     }
 
     /** The entries as the stream {@code msgapp} carries them: each after its eight-byte length. */

@@ -3,6 +3,7 @@ package dev.quoin.peer.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
@@ -15,13 +16,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PooledRequestsTest {
+    private static final int BURST = 256;
+
+    private final List<Socket> accepted = new ArrayList<>();
     private final PeerLoops loops = PeerLoops.start();
     private final Dialer dialer = new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of()));
     private final PooledRequests requests = new PooledRequests(() -> dialer);
@@ -29,13 +36,16 @@ final class PooledRequestsTest {
 
     @BeforeEach
     void listen() throws IOException {
-        member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        member = new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
         member.setSoTimeout(60_000);
     }
 
     @AfterEach
     void close() throws IOException {
         member.close();
+        for (Socket connection : accepted) {
+            connection.close();
+        }
         loops.close();
     }
 
@@ -65,17 +75,79 @@ final class PooledRequestsTest {
         }
     }
 
+    @Test
+    void aBurstReusesAllConnectionsOfTheLastOne() throws Exception {
+        List<CompletableFuture<PeerResponse>> responses = burst();
+        acceptBurst();
+        answerBurst(responses);
+        answerBurst(burst());
+    }
+
+    @Test
+    void requestsBeyondABurstWaitForItsConnectionsAndOtherPathsDoNot() throws Exception {
+        burst();
+        acceptBurst();
+        CompletableFuture<PeerResponse> expired = get("/leases", Duration.ofMillis(1));
+        CompletableFuture<PeerResponse> next = get("/leases");
+        CompletableFuture<PeerResponse> last = get("/leases");
+        CompletableFuture<PeerResponse> other = get("/version");
+        try (Socket connection = member.accept()) {
+            answer(connection, "/version", other);
+        }
+        assertThatThrownBy(() -> expired.get(60, SECONDS)).hasMessageContaining("i/o timeout");
+        respond(accepted.get(0), "/leases");
+        answer(accepted.get(0), "/leases", next);
+        answer(accepted.get(0), "/leases", last);
+    }
+
+    @Test
+    void closingFailsTheRequestsThatWait() throws Exception {
+        burst();
+        acceptBurst();
+        CompletableFuture<PeerResponse> waiting = get("/leases");
+        requests.close();
+        assertThat(waiting).isCompletedExceptionally();
+    }
+
+    private List<CompletableFuture<PeerResponse>> burst() {
+        return Stream.generate(() -> get("/leases")).limit(BURST).toList();
+    }
+
+    private void acceptBurst() throws IOException {
+        while (accepted.size() < BURST) {
+            Socket connection = member.accept();
+            connection.setSoTimeout(60_000);
+            accepted.add(connection);
+        }
+    }
+
+    private void answerBurst(List<CompletableFuture<PeerResponse>> responses) throws Exception {
+        for (Socket connection : accepted) {
+            respond(connection, "/leases");
+        }
+        for (CompletableFuture<PeerResponse> response : responses) {
+            assertThat(response.get(60, SECONDS).status()).isEqualTo(200);
+        }
+    }
+
     private CompletableFuture<PeerResponse> get(String path) {
-        return requests.send(
-                PeerRequest.get("http://127.0.0.1:" + member.getLocalPort(), path, Duration.ofSeconds(60)));
+        return get(path, Duration.ofSeconds(60));
+    }
+
+    private CompletableFuture<PeerResponse> get(String path, Duration timeout) {
+        return requests.send(PeerRequest.get("http://127.0.0.1:" + member.getLocalPort(), path, timeout));
     }
 
     private static void answer(Socket connection, String path, CompletableFuture<PeerResponse> response)
             throws Exception {
+        respond(connection, path);
+        assertThat(response.get(60, SECONDS).body()).asString(US_ASCII).isEqualTo(path);
+    }
+
+    private static void respond(Socket connection, String path) throws IOException {
         assertThat(requestLine(connection)).isEqualTo("GET " + path + " HTTP/1.1");
         String text = "HTTP/1.1 200 OK\r\nContent-Length: " + path.length() + "\r\n\r\n" + path;
         connection.getOutputStream().write(text.getBytes(US_ASCII));
-        assertThat(response.get(60, SECONDS).body()).asString(US_ASCII).isEqualTo(path);
     }
 
     /** Reads the whole head of a request. Null if the connection has ended. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class AbsenceTest {
 
     private int notified;
-    private final Absence absence = new Absence(() -> notified++);
+    private final Absence absence = new Absence(() -> false, () -> notified++);
 
     @Test
     void aMemberIsGoneWhenBothStreamsWereRefused() {

@@ -43,7 +43,7 @@ class StreamReaderTest {
                     new PeerStatus(2, System::nanoTime, new PeerMeters(Meters.NONE, 1, 2)),
                     (message, bytes) -> {},
                     () -> {},
-                    new Absence(() -> {}));
+                    new Absence(() -> false, () -> {}));
             // The reader's loop is busy from its dial until the connection has closed.
             loop.execute(() -> {
                 reader.start();
