@@ -8,6 +8,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,9 @@ public final class Connections implements AutoCloseable {
 
     private record Idle(Channel channel, ScheduledFuture<?> end) {}
 
+    /** A request that is written ahead of another on the same connection. Its future is completed only by a response. */
+    record Pipelined(Supplier<FullHttpRequest> request, CompletableFuture<Response> response) {}
+
     public Connections(Dialer dialer, MemberUrl url, LongSupplier dialMillis) {
         this.dialer = dialer;
         this.url = url;
@@ -46,13 +50,19 @@ public final class Connections implements AutoCloseable {
 
     /** Sends a request. The future fails if no response arrives within the timeout. */
     public CompletableFuture<Response> send(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
+        return send(List.of(), request, timeoutMillis, bodyBytesMax);
+    }
+
+    /** Sends a request after others, without waiting for their responses. The timeout is for all of them together. */
+    CompletableFuture<Response> send(
+            List<Pipelined> ahead, Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         Channel kept = take();
         if (kept == null) {
-            return fresh(request, timeoutMillis, bodyBytesMax);
+            return fresh(ahead, request, timeoutMillis, bodyBytesMax);
         }
-        return exchange(kept, request.get(), timeoutMillis, bodyBytesMax)
+        return exchange(kept, ahead, request.get(), timeoutMillis, bodyBytesMax)
                 .exceptionallyCompose(failure -> isStale(failure)
-                        ? fresh(request, timeoutMillis, bodyBytesMax)
+                        ? fresh(ahead, request, timeoutMillis, bodyBytesMax)
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -61,13 +71,23 @@ public final class Connections implements AutoCloseable {
         return cause instanceof ResponseHandler.NoAnswerException;
     }
 
-    private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
+    private CompletableFuture<Response> fresh(
+            List<Pipelined> ahead, Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         return dialer.dial(url, Math.min(dialMillis.getAsLong(), timeoutMillis))
-                .thenCompose(channel -> exchange(channel, request.get(), timeoutMillis, bodyBytesMax));
+                .thenCompose(channel -> exchange(channel, ahead, request.get(), timeoutMillis, bodyBytesMax));
     }
 
     private CompletableFuture<Response> exchange(
-            Channel channel, FullHttpRequest request, long timeoutMillis, int bodyBytesMax) {
+            Channel channel, List<Pipelined> ahead, FullHttpRequest request, long timeoutMillis, int bodyBytesMax) {
+        for (Pipelined earlier : ahead) {
+            if (!earlier.response().isDone()) {
+                // Each handler takes one response and removes itself, so they take them in the order of the requests.
+                CompletableFuture<Response> attempt = new CompletableFuture<>();
+                var unusedDelivery = attempt.thenAccept(earlier.response()::complete);
+                channel.pipeline().addLast(new ResponseHandler(attempt, bodyBytesMax));
+                ChannelFuture unusedWrite = channel.write(earlier.request().get());
+            }
+        }
         CompletableFuture<Response> answer = new CompletableFuture<>();
         channel.pipeline().addLast(new ResponseHandler(answer, bodyBytesMax));
         ScheduledFuture<?> deadline = channel.eventLoop()

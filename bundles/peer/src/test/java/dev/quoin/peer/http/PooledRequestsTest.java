@@ -64,6 +64,30 @@ final class PooledRequestsTest {
     }
 
     @Test
+    void pipelinedRequestsShareAConnectionAndKeepTheResponsesBeforeItsEnd() throws Exception {
+        String url = "http://127.0.0.1:" + member.getLocalPort();
+        List<CompletableFuture<PeerResponse>> responses = requests.sendPipelined(Stream.of("/a", "/b", "/c", "/d")
+                .map(path -> PeerRequest.get(url, path, Duration.ofMinutes(5)))
+                .toList());
+        try (Socket connection = member.accept()) {
+            BufferedReader input = new BufferedReader(new InputStreamReader(connection.getInputStream(), US_ASCII));
+            assertThat(input.lines()
+                            .filter(line -> line.startsWith("GET"))
+                            .limit(4)
+                            .map(line -> line.split(" ", -1)[1]))
+                    .containsExactly("/a", "/b", "/c", "/d");
+            String empty = "HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n";
+            connection
+                    .getOutputStream()
+                    .write((empty + empty).formatted(200, 404).getBytes(US_ASCII));
+            assertThat(responses.get(0).get(60, SECONDS).status()).isEqualTo(200);
+            assertThat(responses.get(1).get(60, SECONDS).status()).isEqualTo(404);
+        }
+        assertThatThrownBy(() -> responses.get(2).get(60, SECONDS)).hasCauseInstanceOf(IOException.class);
+        assertThatThrownBy(() -> responses.get(3).get(60, SECONDS)).hasCauseInstanceOf(IOException.class);
+    }
+
+    @Test
     void aRequestDoesNotWaitBehindAnUnansweredOne() throws Exception {
         CompletableFuture<PeerResponse> slow = get("/slow");
         try (Socket first = member.accept()) {
