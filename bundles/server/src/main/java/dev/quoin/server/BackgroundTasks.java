@@ -56,6 +56,7 @@ final class BackgroundTasks implements AutoCloseable {
         ticker.every(options.raft().heartbeatMillis(), consensus.loop()::tick);
         ticker.every(SWEEP_MILLIS, requests.proposals::expire);
         ticker.every(SWEEP_MILLIS, requests.reads::poll);
+        ticker.every(SWEEP_MILLIS, requests.renewalQueue::poll);
         ticker.every(
                 LeaseExpiry.INTERVAL_MILLIS,
                 new LeaseExpiry(

@@ -117,7 +117,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             if (here) {
                 requests.timeouts.elected();
             }
-            requests.reads.leaderChanged();
+            requests.leaderChanged();
         }
         if (soft.leader() != 0) {
             requests.proposals.leaderChanged();
@@ -149,7 +149,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             requests.primacy.gained(term);
             versions.monitor();
         }
-        requests.reads.leaderChanged();
+        requests.leaderChanged();
     }
 
     @Override

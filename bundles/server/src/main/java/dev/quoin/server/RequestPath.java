@@ -52,6 +52,8 @@ import dev.quoin.server.request.Promotions;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.QuotaCheck;
 import dev.quoin.server.request.ReadIndexes;
+import dev.quoin.server.request.RenewalBatches;
+import dev.quoin.server.request.RenewalQueue;
 import dev.quoin.server.request.Renewals;
 import dev.quoin.server.request.RequestIds;
 import dev.quoin.server.request.RequestSizes;
@@ -79,6 +81,7 @@ final class RequestPath {
     final ReadIndexes reads;
     final LessorTerm primacy = new LessorTerm();
     final LeaseCheckpoints leaseCheckpoints;
+    final RenewalQueue renewalQueue;
     final ApplyTimes applyTimes = new ApplyTimes();
     final NoSpaceAlarm noSpace;
     final Transfers transfers;
@@ -162,7 +165,8 @@ final class RequestPath {
         leaseCheckpoints = new LeaseCheckpoints(
                 () -> store.get().lessor(), proposals, options.cluster().leaseCheckpoint());
         Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints);
-        LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);
+        renewalQueue = new RenewalQueue(loop, membership, renewals, peers.requests(), ticker, clock, timeoutMillis);
+        LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewalQueue);
         Leases leases = new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers);
         streams = new Watches(state.current()::watch, guard);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
@@ -244,11 +248,18 @@ final class RequestPath {
 
     /** Answers another member's HTTP request. Runs on an event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
-        if (request.path().startsWith(QuoinHandlers.PATH)) {
+        if (request.path().startsWith(QuoinHandlers.PATH) && !request.path().equals(RenewalBatches.PATH)) {
             quoinHandlers.handle(request, responder);
         } else {
             PeerAuthorization.check(auth, request, responder, () -> pages.handle(request, responder));
         }
+    }
+
+    /** Repeats the requests that a former leader will not answer, or that a new one could not answer yet. */
+    void leaderChanged() {
+        reads.leaderChanged();
+        renewalQueue.leaderChanged();
+        leader.leaderChanged();
     }
 
     /** Refuses requests for data from now on, and transfers leadership if this member has it. */
@@ -271,6 +282,7 @@ final class RequestPath {
         streams.stopped();
         reads.stopped();
         leader.stopped();
+        renewalQueue.stopped();
         transfers.stopped();
     }
 

@@ -13,6 +13,7 @@ import dev.quoin.rpc.leasepb.LeaseInternalRequest;
 import dev.quoin.rpc.leasepb.LeaseInternalResponse;
 import dev.quoin.server.request.CaughtUp;
 import dev.quoin.server.request.LeaseCalls;
+import dev.quoin.server.request.RenewalBatches;
 import dev.quoin.server.request.Renewals;
 import dev.quoin.server.request.Workers;
 import java.util.Map;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 
 /**
  * {@code /leases} and {@code /leases/internal}: the renewals and TTL queries that followers forward to the leader, in protobuf.
- * Each is answered after {@link CaughtUp}.
+ * A Quoin follower sends its renewals as {@link RenewalBatches}. Each request is answered after {@link CaughtUp}.
  */
 final class LeaseHandler {
 
@@ -53,6 +54,22 @@ final class LeaseHandler {
             return;
         }
         whenCaughtUp(responder, () -> renew(id, responder));
+    }
+
+    void renewBatch(HttpRequest request, HttpResponder responder) {
+        if (refused(request, responder)) {
+            return;
+        }
+        long[] ids = RenewalBatches.decode(request.body());
+        if (ids == null) {
+            unreadable(responder);
+            return;
+        }
+        Map<String, String> headers = Map.of("Content-Type", RenewalBatches.CONTENT_TYPE);
+        whenCaughtUp(
+                responder,
+                () -> renewals.renewAll(
+                        ids, results -> responder.respond(200, headers, RenewalBatches.encode(results))));
     }
 
     void timeToLive(HttpRequest request, HttpResponder responder) {

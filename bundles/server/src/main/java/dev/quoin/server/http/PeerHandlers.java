@@ -9,6 +9,7 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.request.CaughtUp;
 import dev.quoin.server.request.Promotions;
 import dev.quoin.server.request.ReadIndexes;
+import dev.quoin.server.request.RenewalBatches;
 import dev.quoin.server.request.Renewals;
 import dev.quoin.server.request.Workers;
 import java.util.Map;
@@ -53,6 +54,7 @@ public final class PeerHandlers {
             case "/members" -> members.list(request, responder);
             case "/members/hashkv" -> hashKv.handle(request, responder);
             case "/leases" -> leases.renew(request, responder);
+            case RenewalBatches.PATH -> leases.renewBatch(request, responder);
             case "/leases/internal" -> leases.timeToLive(request, responder);
             default -> {
                 if (path.startsWith(MembersHandler.PROMOTE)) {

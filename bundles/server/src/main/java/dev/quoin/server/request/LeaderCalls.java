@@ -10,11 +10,13 @@ import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ public final class LeaderCalls {
     private final Clock clock;
     private final long timeoutNanos;
     private final long electionMillis;
-    private final Set<Call> open = ConcurrentHashMap.newKeySet();
+    private final Set<Call> open = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile boolean closed;
 
     /** A POST request. */
@@ -91,14 +93,19 @@ public final class LeaderCalls {
         if (closed) {
             call.fail(EtcdError.STOPPED);
         } else {
-            call.round();
+            call.round(0);
         }
+    }
+
+    /** Sends the open calls to the new leader at once. A late response of the former leader still counts. */
+    public void leaderChanged() {
+        ticker.now(() -> List.copyOf(open).forEach(Call::leaderChanged));
     }
 
     /** Fails all open and future calls. */
     public void stopped() {
         closed = true;
-        open.forEach(call -> call.fail(EtcdError.STOPPED));
+        List.copyOf(open).forEach(call -> call.fail(EtcdError.STOPPED));
     }
 
     private final class Call {
@@ -106,6 +113,12 @@ public final class LeaderCalls {
         private final Caller caller;
         private final long deadlineNanos;
         private volatile boolean sent;
+
+        /** The leader to which the current round goes, or 0. */
+        private volatile long target;
+
+        /** The number of rounds that have begun. Only the last one is continued after a failure. */
+        private final AtomicInteger rounds = new AtomicInteger();
 
         Call(Question question, Caller caller, long deadlineNanos) {
             this.question = question;
@@ -123,56 +136,68 @@ public final class LeaderCalls {
             }
         }
 
-        private void round() {
+        void leaderChanged() {
+            // A second request could propose a second entry while the first is unanswered.
+            if (target != loop.leader() && !(sent && caller.proposes())) {
+                round(rounds.get());
+            }
+        }
+
+        private void round(int previous) {
+            int round = previous + 1;
+            if (!open.contains(this) || !rounds.compareAndSet(previous, round)) {
+                return;
+            }
+            target = loop.leader();
             if (loop.leading()) {
                 Runnable answer = caller.here();
                 if (answer == null) {
-                    pause(PAUSE_MILLIS, EtcdError.TIMEOUT);
+                    pause(round, PAUSE_MILLIS, EtcdError.TIMEOUT);
                 } else {
                     end(answer);
                 }
                 return;
             }
-            ClusterMember leader = membership.member(loop.leader());
+            ClusterMember leader = membership.member(target);
             if (leader == null || leader.peerUrls().isEmpty()) {
                 // Clients take "no leader" to mean that nothing was applied.
-                pause(electionMillis, sent && caller.proposes() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
+                pause(round, electionMillis, sent && caller.proposes() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
             } else {
-                next(leader.peerUrls(), 0);
+                next(round, leader.peerUrls(), 0);
             }
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // answered() takes the outcome, good or bad
-        private void next(List<String> urls, int at) {
+        private void next(int round, List<String> urls, int at) {
             long left = deadlineNanos - clock.nanos();
             if (left <= 0) {
                 fail(EtcdError.TIMEOUT);
             } else if (at == urls.size()) {
-                pause(PAUSE_MILLIS, EtcdError.TIMEOUT);
+                pause(round, PAUSE_MILLIS, EtcdError.TIMEOUT);
             } else {
                 sent = true;
                 Duration timeout = Duration.ofNanos(left);
                 peers.send(new PeerRequest(
                                 urls.get(at), "POST", question.path(), question.headers(), question.body(), timeout))
-                        .whenComplete((response, failure) -> answered(response, urls, at));
+                        .whenComplete((response, failure) -> answered(round, response, urls, at));
             }
         }
 
-        private void answered(@Nullable PeerResponse response, List<String> urls, int at) {
+        private void answered(int round, @Nullable PeerResponse response, List<String> urls, int at) {
             Runnable answer = response == null ? null : caller.take(response);
-            if (answer == null) {
-                next(urls, at + 1);
-            } else {
+            if (answer != null) {
                 end(answer);
+            } else if (rounds.get() == round) {
+                next(round, urls, at + 1);
             }
         }
 
-        private void pause(long millis, EtcdError late) {
+        private void pause(int round, long millis, EtcdError late) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanos());
             if (left <= 0) {
                 fail(late);
             } else {
-                ticker.after(Math.min(millis, left), this::round);
+                ticker.after(Math.min(millis, left), () -> round(round));
             }
         }
     }

@@ -7,8 +7,6 @@ import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
-import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.rpc.leasepb.LeaseInternalRequest;
@@ -30,9 +28,9 @@ public final class LeaseCalls {
 
     private final Supplier<Lessor> lessor;
     private final LeaderCalls leader;
-    private final Renewals renewals;
+    private final RenewalQueue renewals;
 
-    public LeaseCalls(Supplier<Lessor> lessor, LeaderCalls leader, Renewals renewals) {
+    public LeaseCalls(Supplier<Lessor> lessor, LeaderCalls leader, RenewalQueue renewals) {
         this.lessor = lessor;
         this.leader = leader;
         this.renewals = renewals;
@@ -44,27 +42,7 @@ public final class LeaseCalls {
      * @param renewed takes the time to live, 0 if there is no such lease
      */
     void renew(long id, LongConsumer renewed, Consumer<MemberException> failed) {
-        byte[] body = LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray();
-        leader.ask(new Question("/leases", PROTOBUF, body), new Caller() {
-            @Override
-            public @Nullable Runnable here() {
-                return renewals.renew(id, renewed, failed);
-            }
-
-            @Override
-            public @Nullable Runnable take(PeerResponse response) {
-                if (response.status() == NOT_FOUND) {
-                    return () -> renewed.accept(0);
-                }
-                LeaseKeepAliveResponse answer = parsed(response, LeaseKeepAliveResponse.parser());
-                return answer == null || answer.getID() != id ? null : () -> renewed.accept(answer.getTTL());
-            }
-
-            @Override
-            public void failed(EtcdError error) {
-                failed.accept(new MemberException(error));
-            }
-        });
+        renewals.renew(id, renewed, failed);
     }
 
     /**

@@ -4,6 +4,9 @@ import dev.quoin.api.mvcc.LeaseNotFoundException;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -37,6 +40,48 @@ public final class Renewals {
      *     primary
      */
     public @Nullable Runnable renew(long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
+        Consumer<@Nullable MemberException> answer = extend(id, renewed, unconfirmed);
+        return answer == null ? null : () -> reads.whenLinearizable(answer);
+    }
+
+    /**
+     * Renews one or more leases now, with one confirmation for all.
+     *
+     * @param done takes the result for each lease, as {@link RenewalBatches} defines it; any thread
+     */
+    public void renewAll(long[] ids, Consumer<long[]> done) {
+        long[] results = new long[ids.length];
+        AtomicInteger missing = new AtomicInteger(ids.length);
+        List<Consumer<@Nullable MemberException>> answers = new ArrayList<>(ids.length);
+        for (int i = 0; i < ids.length; i++) {
+            int index = i;
+            LongConsumer result = value -> {
+                results[index] = value;
+                if (missing.decrementAndGet() == 0) {
+                    done.accept(results);
+                }
+            };
+            Consumer<@Nullable MemberException> answer =
+                    extend(ids[i], result, failure -> result.accept(RenewalBatches.UNCONFIRMED));
+            if (answer == null) {
+                result.accept(RenewalBatches.UNCONFIRMED);
+            } else {
+                answers.add(answer);
+            }
+        }
+        if (!answers.isEmpty()) {
+            reads.whenLinearizable(failure -> answers.forEach(answer -> answer.accept(failure)));
+        }
+    }
+
+    /** Whether this member renews leases. A new leader does so once it has applied the first entry of its term. */
+    boolean isPrimary() {
+        return primacy.term() != LessorTerm.NONE;
+    }
+
+    /** Extends a lease, and returns the callback for the read index that confirms it; null if this member is not the primary. */
+    private @Nullable Consumer<@Nullable MemberException> extend(
+            long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
         long term = primacy.term();
         long ttl = term == LessorTerm.NONE ? -1 : ttlSeconds(id);
         if (ttl < 0) {
@@ -52,13 +97,13 @@ public final class Renewals {
                 renewed.accept(lessor.get().lookup(id) == null ? 0 : ttl);
             }
         };
-        return () -> reads.whenLinearizable(failure -> {
+        return failure -> {
             if (failure == null && ttl > 0) {
                 checkpoints.clear(term, id, ttl, answer);
             } else {
                 answer.accept(failure);
             }
-        });
+        };
     }
 
     private long ttlSeconds(long id) {

@@ -121,6 +121,18 @@ class PeerHandlersTest {
     }
 
     @Test
+    void renewsABatchOfLeasesAndRefusesAMalformedOne() throws Exception {
+        lead();
+        state.keyValues.lessor().grant(state.store.begin(), 5, 60);
+        String zeros = "\0".repeat(7);
+        assertThat(ask("POST", "/quoin/leases", zeros + "\6" + zeros + "\5"))
+                .isEqualTo("200 application/octet-stream -\n" + zeros + "\0" + zeros + "<");
+        for (String malformed : List.of("", zeros, "\0".repeat(8 * 2_049))) {
+            assertThat(ask("POST", "/quoin/leases", malformed)).startsWith("400 ");
+        }
+    }
+
+    @Test
     void readsTheKeysOfALeaseWhereNoWriteWaitsForThem() throws Exception {
         lead();
         state.keyValues.lessor().grant(state.store.begin(), 5, 60);

@@ -63,11 +63,19 @@ class LeasesTest {
                 new LeaseCalls(
                         () -> state.keyValues.lessor(),
                         leader,
-                        new Renewals(
-                                () -> state.keyValues.lessor(),
-                                new LessorTerm(),
-                                reads,
-                                new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals, false))),
+                        new RenewalQueue(
+                                scripted.loop,
+                                members.membership,
+                                new Renewals(
+                                        () -> state.keyValues.lessor(),
+                                        new LessorTerm(),
+                                        reads,
+                                        new LeaseCheckpoints(
+                                                () -> state.keyValues.lessor(), proposing.proposals, false)),
+                                proposing.peers,
+                                ticker,
+                                clock,
+                                7_000)),
                 new Guard(() -> false, CompatibilityLevel.V3_4, caller -> Identity.NONE, caller -> REVOKER),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(

@@ -1,0 +1,356 @@
+package dev.quoin.server.request;
+
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.peer.PeerRequests;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.server.loop.MemberExecutors.Timer;
+import dev.quoin.server.loop.RaftLoop;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Membership;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the lease renewals of this member's clients to the leader, which may be this member. A follower forwards them in batches,
+ * so the number of round trips does not grow with the number of leases.
+ *
+ * <p>A renewal is repeated until it is answered or the request time-out passes. When the leader changes, all unanswered renewals
+ * go to the new leader at once, and the first answer counts. No method blocks, and callbacks run on any thread, outside the lock.
+ */
+public final class RenewalQueue {
+
+    /** The maximum number of renewals that wait to be sent. Further ones are refused as too many requests. */
+    static final int QUEUED_MAX = 200_000;
+
+    /** The maximum number of unanswered batches at a Quoin leader. */
+    private static final int BATCHES_MAX = 32;
+
+    /**
+     * For each unanswered batch, the next one collects renewals for this long. A lone renewal is therefore sent at once, and a
+     * steady stream of them uses up {@link #BATCHES_MAX} only if the leader takes a second to answer.
+     */
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** An etcd leader serves one connection's requests one at a time, so renewals are spread over this many connections. */
+    static final int PIPELINES_MAX = 256;
+
+    /** The maximum number of renewals that are pipelined on one connection. */
+    private static final int PIPELINE_DEPTH_MAX = 32;
+
+    /** The pause after a failed attempt. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final RaftLoop loop;
+    private final Membership membership;
+    private final Renewals renewals;
+    private final RenewalSender sender;
+    private final Timer timer;
+    private final Clock clock;
+    private final long timeoutNanos;
+
+    private final Deque<Renewal> queued = new ArrayDeque<>();
+
+    /** The batches that the current leader has not answered, and the number of renewals in them. */
+    private final Set<Batch> sent = new LinkedHashSet<>();
+
+    private int sentRenewals;
+    private long leader;
+    private long term;
+    private boolean leaderTakesBatches;
+    private int urlIndex;
+    private long lastSentNanos;
+    private long retryAtNanos;
+    private boolean dispatchScheduled;
+    private boolean stopped;
+
+    public RenewalQueue(
+            RaftLoop loop,
+            Membership membership,
+            Renewals renewals,
+            PeerRequests peers,
+            Timer timer,
+            Clock clock,
+            long timeoutMillis) {
+        this.loop = loop;
+        this.membership = membership;
+        this.renewals = renewals;
+        this.sender = new RenewalSender(peers, Duration.ofMillis(timeoutMillis));
+        this.timer = timer;
+        this.clock = clock;
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.retryAtNanos = clock.nanos();
+    }
+
+    /**
+     * Renews a lease, and calls exactly one of the two callbacks.
+     *
+     * @param renewed takes the time to live in seconds, which is 0 if the lease does not exist
+     */
+    void renew(long id, LongConsumer renewed, Consumer<MemberException> failed) {
+        Renewal renewal = new Renewal(id, clock.nanos() + timeoutNanos, renewed, failed);
+        if (loop.leading()) {
+            renewHere(renewal);
+        } else {
+            enqueue(renewal, false);
+        }
+    }
+
+    /** Sends the unanswered renewals to the new leader, from the timer's thread. */
+    public void leaderChanged() {
+        timer.now(this::dispatch);
+    }
+
+    /** Fails the renewals whose time-out has passed. It is called periodically. */
+    public void poll() {
+        long now = clock.nanos();
+        fail(renewal -> now - renewal.deadlineNanos >= 0, loop.leader() == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT);
+        dispatch();
+    }
+
+    /** Fails all waiting and future renewals. */
+    public void stopped() {
+        synchronized (this) {
+            stopped = true;
+        }
+        fail(renewal -> true, EtcdError.STOPPED);
+    }
+
+    private void fail(Predicate<Renewal> selected, EtcdError error) {
+        List<Renewal> failed;
+        synchronized (this) {
+            failed = Stream.concat(sent.stream().flatMap(batch -> batch.items.stream()), queued.stream())
+                    .filter(selected)
+                    .toList();
+            queued.removeIf(selected);
+        }
+        if (!failed.isEmpty()) {
+            MemberException failure = new MemberException(error);
+            failed.forEach(renewal -> renewal.fail(failure));
+        }
+    }
+
+    private void renewHere(Renewal renewal) {
+        Runnable confirmation = renewals.renew(renewal.id, renewal::succeed, failure -> {
+            if (failure.text().equals(EtcdError.LEADER_CHANGED.text()) && clock.nanos() - renewal.deadlineNanos < 0) {
+                enqueue(renewal, true);
+            } else {
+                renewal.fail(failure);
+            }
+        });
+        if (confirmation == null) {
+            enqueue(renewal, true);
+        } else {
+            confirmation.run();
+        }
+    }
+
+    private void enqueue(Renewal renewal, boolean pause) {
+        EtcdError refusal;
+        synchronized (this) {
+            refusal = stopped ? EtcdError.STOPPED : queued.size() >= QUEUED_MAX ? EtcdError.TOO_MANY_REQUESTS : null;
+            if (refusal == null) {
+                queued.add(renewal);
+            }
+            if (pause) {
+                pause();
+            }
+        }
+        if (refusal == null) {
+            dispatch();
+        } else {
+            renewal.fail(new MemberException(refusal));
+        }
+    }
+
+    /** A pause is never extended, so that a stream of failures cannot hold up the other renewals. */
+    private void pause() {
+        long now = clock.nanos();
+        if (now - retryAtNanos >= 0) {
+            retryAtNanos = now + RETRY_NANOS;
+        }
+    }
+
+    private void dispatch() {
+        for (Runnable attempt = nextAttempt(); attempt != null; attempt = nextAttempt()) {
+            attempt.run();
+        }
+    }
+
+    /** Takes the next renewals from the queue, and returns the task that sends them. Returns null if none can be sent now. */
+    private synchronized @Nullable Runnable nextAttempt() {
+        long current = loop.leader();
+        if (stopped || current == 0) {
+            return null;
+        }
+        if (current != leader || loop.term() != term) {
+            follow(current);
+        }
+        if (queued.isEmpty() || waitsUntil(retryAtNanos)) {
+            return null;
+        }
+        if (loop.leading()) {
+            List<Renewal> all = renewals.isPrimary() ? take(queued.size()) : List.of();
+            return all.isEmpty() ? null : () -> all.forEach(this::renewHere);
+        }
+        ClusterMember member = membership.member(leader);
+        List<Renewal> items = member == null || member.peerUrls().isEmpty() ? List.of() : take(nextBatchSize());
+        if (member == null || items.isEmpty()) {
+            return null;
+        }
+        Batch batch = new Batch(items, urlIndex);
+        sent.add(batch);
+        sentRenewals += items.size();
+        lastSentNanos = clock.nanos();
+        String url =
+                member.peerUrls().get(Math.floorMod(urlIndex, member.peerUrls().size()));
+        long[] ids = items.stream().mapToLong(renewal -> renewal.id).toArray();
+        return leaderTakesBatches
+                ? () -> sender.sendTogether(url, ids, batch)
+                : () -> sender.sendPipelined(url, ids, batch);
+    }
+
+    /** Queues again what the former leader has not answered. Its requests stay open, and a late answer still counts. */
+    private void follow(long newLeader) {
+        leader = newLeader;
+        term = loop.term();
+        leaderTakesBatches = true;
+        urlIndex = 0;
+        retryAtNanos = clock.nanos();
+        List<Batch> open = new ArrayList<>(sent);
+        for (int i = open.size() - 1; i >= 0; i--) {
+            var unused = requeue(open.get(i));
+        }
+    }
+
+    /** Returns 0 if no batch may be sent now. */
+    private int nextBatchSize() {
+        if (!leaderTakesBatches) {
+            int evenShare = (queued.size() + sentRenewals + PIPELINES_MAX - 1) / PIPELINES_MAX;
+            return sent.size() < PIPELINES_MAX ? Math.min(evenShare, PIPELINE_DEPTH_MAX) : 0;
+        }
+        boolean mayLinger = !sent.isEmpty() && queued.size() < RenewalBatches.LEASES_MAX;
+        boolean waits =
+                sent.size() >= BATCHES_MAX || (mayLinger && waitsUntil(lastSentNanos + sent.size() * LINGER_NANOS));
+        return waits ? 0 : RenewalBatches.LEASES_MAX;
+    }
+
+    /** Returns whether a time is still to come, and if so makes sure that the queue is dispatched again. */
+    private boolean waitsUntil(long nanos) {
+        long left = nanos - clock.nanos();
+        if (left > 0 && !dispatchScheduled) {
+            dispatchScheduled = true;
+            timer.after(TimeUnit.NANOSECONDS.toMillis(left - 1) + 1, () -> {
+                synchronized (this) {
+                    dispatchScheduled = false;
+                }
+                dispatch();
+            });
+        }
+        return left > 0;
+    }
+
+    private List<Renewal> take(int count) {
+        List<Renewal> taken = new ArrayList<>();
+        while (taken.size() < count && !queued.isEmpty()) {
+            Renewal next = queued.remove();
+            if (!next.answered.get()) {
+                taken.add(next);
+            }
+        }
+        return taken;
+    }
+
+    /** Moves a batch's unanswered renewals to the front of the queue, once, and returns whether there were any. */
+    private boolean requeue(Batch batch) {
+        if (!sent.remove(batch)) {
+            return false;
+        }
+        sentRenewals -= batch.items.size();
+        int before = queued.size();
+        for (int i = batch.items.size() - 1; i >= 0; i--) {
+            if (!batch.items.get(i).answered.get()) {
+                queued.addFirst(batch.items.get(i));
+            }
+        }
+        return queued.size() > before;
+    }
+
+    private final class Batch implements RenewalSender.Listener {
+        private final List<Renewal> items;
+        private final int sentToUrlIndex;
+
+        Batch(List<Renewal> items, int sentToUrlIndex) {
+            this.items = items;
+            this.sentToUrlIndex = sentToUrlIndex;
+        }
+
+        @Override
+        public void renewed(int index, long ttlSeconds) {
+            items.get(index).succeed(ttlSeconds);
+        }
+
+        @Override
+        public void ended() {
+            synchronized (RenewalQueue.this) {
+                boolean timedOut = sent.contains(this) && items.stream().anyMatch(renewal -> renewal.hasFailed);
+                if ((requeue(this) || timedOut) && urlIndex == sentToUrlIndex) {
+                    urlIndex++;
+                    pause();
+                }
+            }
+            dispatch();
+        }
+
+        @Override
+        public void unsupported() {
+            synchronized (RenewalQueue.this) {
+                if (requeue(this)) {
+                    leaderTakesBatches = false;
+                }
+            }
+            dispatch();
+        }
+    }
+
+    private static final class Renewal {
+        private final long id;
+        private final long deadlineNanos;
+        private final LongConsumer renewed;
+        private final Consumer<MemberException> failed;
+        private final AtomicBoolean answered = new AtomicBoolean();
+        private volatile boolean hasFailed;
+
+        Renewal(long id, long deadlineNanos, LongConsumer renewed, Consumer<MemberException> failed) {
+            this.id = id;
+            this.deadlineNanos = deadlineNanos;
+            this.renewed = renewed;
+            this.failed = failed;
+        }
+
+        void succeed(long ttlSeconds) {
+            if (answered.compareAndSet(false, true)) {
+                renewed.accept(ttlSeconds);
+            }
+        }
+
+        void fail(MemberException failure) {
+            if (answered.compareAndSet(false, true)) {
+                hasFailed = true;
+                failed.accept(failure);
+            }
+        }
+    }
+}
