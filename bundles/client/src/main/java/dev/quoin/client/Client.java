@@ -46,6 +46,7 @@ public final class Client implements AutoCloseable {
     private final Endpoints endpoints;
     private final FailoverChannel failover;
     private final Channel channel;
+    private final RenewalStreams renewals;
     private final ClientBuilder settings;
     private final Set<Runnable> closeActions;
     private final boolean ownsTransport;
@@ -58,6 +59,7 @@ public final class Client implements AutoCloseable {
         endpoints = new Endpoints(channels, transport, settings);
         failover = new FailoverChannel(endpoints, transport, settings);
         channel = failover;
+        renewals = new RenewalStreams(channel, endpoints);
         closeActions = ConcurrentHashMap.newKeySet();
         view = false;
     }
@@ -68,6 +70,7 @@ public final class Client implements AutoCloseable {
         endpoints = parent.endpoints;
         failover = parent.failover;
         channel = ClientInterceptors.intercept(parent.channel, interceptor);
+        renewals = new RenewalStreams(channel, endpoints);
         closeActions = parent.closeActions;
         ownsTransport = parent.ownsTransport;
         view = true;
@@ -238,7 +241,7 @@ public final class Client implements AutoCloseable {
                 .build();
         // A lease that is granted twice has no keys, and expires.
         return Calls.map(callIdempotent(LeaseGrpc.getLeaseGrantMethod(), request), granted -> {
-            Lease lease = track(new Lease(this, transport, granted.getID(), response -> {}));
+            Lease lease = track(new Lease(this, transport, granted.getID(), null));
             lease.start(sent, Duration.ofSeconds(granted.getTTL()));
             return lease;
         });
@@ -252,6 +255,27 @@ public final class Client implements AutoCloseable {
     }
 
     /**
+     * Renews a lease once. The response has the new time to live, which is 0 if the lease does not exist. Many concurrent
+     * renewals share their streams, so cancelling the future does not cancel the renewal.
+     *
+     * @param timeout the time after which the future fails with {@code DEADLINE_EXCEEDED}, or zero for no limit
+     * @since 1.1
+     */
+    public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId, Duration timeout) {
+        CompletableFuture<LeaseKeepAliveResponse> result = new CompletableFuture<>();
+        Calls.onDone(
+                renewals.renew(leaseId, timeout, 0),
+                (response, failure) -> transport.callback(() -> {
+                    if (failure == null) {
+                        result.complete(response);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                }));
+        return result;
+    }
+
+    /**
      * Waits for a lock, in order of arrival. It uses the keys of {@code etcdctl lock} and Go's {@code concurrency.Mutex}. A
      * lease identifies one contender. Cancelling the future leaves the queue.
      */
@@ -262,6 +286,10 @@ public final class Client implements AutoCloseable {
     /** The election of this name, on the keys of {@code etcdctl elect} and Go's {@code concurrency.Election}. */
     public Election election(String name) {
         return new Election(this, Keys.of(name + "/"));
+    }
+
+    RenewalStreams renewals() {
+        return renewals;
     }
 
     /** Runs a step of a recipe after a short pause. */

@@ -1,6 +1,5 @@
 package dev.quoin.client;
 
-import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
@@ -31,7 +30,7 @@ public final class Lease implements AutoCloseable {
     private final Client client;
     private final Transport transport;
     private final long id;
-    private final Consumer<LeaseKeepAliveResponse> listener;
+    private final @Nullable Consumer<LeaseKeepAliveResponse> listener;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Set<Runnable> endActions = ConcurrentHashMap.newKeySet();
     private volatile Duration ttl = Duration.ZERO;
@@ -46,7 +45,7 @@ public final class Lease implements AutoCloseable {
 
     private int copies;
 
-    Lease(Client client, Transport transport, long id, Consumer<LeaseKeepAliveResponse> listener) {
+    Lease(Client client, Transport transport, long id, @Nullable Consumer<LeaseKeepAliveResponse> listener) {
         this.client = client;
         this.transport = transport;
         this.id = id;
@@ -145,7 +144,6 @@ public final class Lease implements AutoCloseable {
                 expiry - System.nanoTime());
     }
 
-    /** One short stream for each renewal: it finds a working endpoint and a valid token like any other call. */
     private void renew(long ofRound) {
         boolean alone = client.endpoints().size() == 1;
         int earlier;
@@ -159,35 +157,31 @@ public final class Lease implements AutoCloseable {
             }
         }
         long sent = System.nanoTime();
-        // With one endpoint there is no other to try, so a slow answer is worth waiting for.
-        CompletableFuture<LeaseKeepAliveResponse> answer = client.call(
-                LeaseGrpc.getLeaseKeepAliveMethod(),
-                LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-                Calls.withTimeout(alone ? ttl : ttl.dividedBy(RENEWALS_PER_TTL))
-                        .withOption(Calls.IDEMPOTENT, true)
-                        .withOption(Calls.EARLIER_COPIES, earlier));
-        Calls.onDone(answer, (response, failure) -> {
+        // A further copy does not cancel this one: its answer counts for as long as the lease could live.
+        Calls.onDone(client.renewals().renew(id, ttl, earlier), (response, failure) -> {
             if (done.isDone()) {
                 return;
             }
             if (failure != null) {
-                retryOrLose(ofRound, Status.fromThrowable(failure));
+                retryOrLose(ofRound, failure);
             } else if (response.getTTL() <= 0) {
-                lose(Status.NOT_FOUND.withDescription("etcdserver: requested lease not found"));
-            } else if (acknowledge(ofRound, sent, Duration.ofSeconds(response.getTTL()))) {
-                listener.accept(response);
+                transport.callback(
+                        () -> lose(Status.NOT_FOUND.withDescription("etcdserver: requested lease not found")));
+            } else if (acknowledge(ofRound, sent, Duration.ofSeconds(response.getTTL())) && listener != null) {
+                transport.callback(() -> listener.accept(response));
             }
         });
     }
 
-    private void retryOrLose(long ofRound, Status status) {
-        lastFailure = status.asRuntimeException();
+    private void retryOrLose(long ofRound, Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        lastFailure = failure;
         // A wrong password ends a lease only before its first renewal. Later it may be set back in time.
         boolean loginFailed = status.getCode() == Status.Code.INVALID_ARGUMENT && !acknowledged;
         if (loginFailed
                 || status.getCode() == Status.Code.PERMISSION_DENIED
                 || status.getCode() == Status.Code.NOT_FOUND) {
-            lose(status);
+            transport.callback(() -> lose(status));
         } else {
             renewAfter(ofRound, RETRY_NANOS);
         }

@@ -187,7 +187,7 @@ final class HungMemberTest {
         second.restore();
         first.hang();
         CompletableFuture<Long> renewed = new CompletableFuture<>();
-        // Its copies are a tenth of the timeout apart, and each would wait for a third.
+        // Its copies are a tenth of the timeout apart.
         Lease lease = new Lease(
                 client,
                 closedLater(new Transport(builder())),
