@@ -1,10 +1,12 @@
 package dev.quoin.v3;
 
+import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.calls.lease.KeepAliveStream;
 import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.calls.member.Statuses;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
@@ -16,10 +18,12 @@ import dev.quoin.v3.call.MemberSlot;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.Status;
 
-/** Answers keep-alive streams: one renewal at a time, in order; the next request is read when the last is answered. */
+/** Passes the renewals of each {@link KeepAliveStream} to the member. */
 final class KeepAliveHandler implements ServerCallHandler<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
+
+    /** The heap that a renewal holds in the stream and in the member, with its callbacks and its response. */
+    private static final int RENEWAL_BYTES = 512;
 
     /** What the streams of one event loop share. */
     record Shared(EventLoop loop, LeaderMonitor leader) {}
@@ -35,128 +39,70 @@ final class KeepAliveHandler implements ServerCallHandler<LeaseKeepAliveRequest,
     @Override
     public ServerCall.Listener<LeaseKeepAliveRequest> startCall(
             ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Metadata headers) {
-        Stream stream = new Stream(call, CallHeaders.caller(call, headers), CallHeaders.requiresLeader(headers));
+        Shared shared = loops.current();
+        Stream stream = new Stream(call, shared, CallHeaders.caller(call, headers));
+        boolean requiresLeader = CallHeaders.requiresLeader(headers);
+        try {
+            slot.require(requiresLeader);
+        } catch (MemberException e) {
+            stream.close(Statuses.of(e));
+            return stream;
+        }
+        if (requiresLeader) {
+            shared.leader().add(stream);
+        }
         stream.start();
         return stream;
     }
 
-    private final class Stream extends ServerCall.Listener<LeaseKeepAliveRequest> implements LeaderMonitor.Dependent {
+    private final class Stream extends KeepAliveStream implements LeaderMonitor.Dependent {
 
-        private final ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
-        private final Shared shared = loops.current();
+        private final Shared shared;
         private final Caller caller;
-        private final boolean requiresLeader;
-        private boolean headersSent;
-        private boolean asked;
-        private boolean renewing;
-        private boolean halfClosed;
-        private volatile boolean ended;
 
-        Stream(ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Caller caller, boolean requiresLeader) {
-            this.call = call;
+        Stream(ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Shared shared, Caller caller) {
+            super(call, shared.loop()::run, CallContext.memory(), RENEWAL_BYTES);
+            this.shared = shared;
             this.caller = caller;
-            this.requiresLeader = requiresLeader;
         }
 
-        void start() {
+        @Override
+        protected void renew(long leaseId, Renewal renewal) {
+            Member member;
             try {
-                slot.require(requiresLeader);
+                member = slot.require(false);
             } catch (MemberException e) {
-                end(Statuses.of(e));
+                renewal.fail(Statuses.of(e));
                 return;
             }
-            if (requiresLeader) {
-                shared.leader().add(this);
-            }
-            asked = true;
-            call.request(1);
+            LeaseKeepAliveRequest request =
+                    LeaseKeepAliveRequest.newBuilder().setID(leaseId).build();
+            member.leases().keepAlive(caller, request, new Reply<>() {
+                @Override
+                public long nanosLeft() {
+                    return hasEnded() ? 0 : Long.MAX_VALUE;
+                }
+
+                @Override
+                public void done(LeaseKeepAliveResponse response) {
+                    renewal.succeed(response);
+                }
+
+                @Override
+                public void failed(MemberException failure) {
+                    renewal.fail(Statuses.of(failure));
+                }
+            });
         }
 
         @Override
-        public void onMessage(LeaseKeepAliveRequest request) {
-            asked = false;
-            if (ended) {
-                return;
-            }
-            renewing = true;
-            try {
-                Member member = slot.require(false);
-                member.leases().keepAlive(caller, request, new Reply<>() {
-                    @Override
-                    public long nanosLeft() {
-                        return ended ? 0 : Long.MAX_VALUE;
-                    }
-
-                    @Override
-                    public void done(LeaseKeepAliveResponse response) {
-                        shared.loop().run(() -> answer(response));
-                    }
-
-                    @Override
-                    public void failed(MemberException failure) {
-                        shared.loop().run(() -> end(Statuses.of(failure)));
-                    }
-                });
-            } catch (MemberException e) {
-                end(Statuses.of(e));
-            }
-        }
-
-        @Override
-        public void onReady() {
-            readOn();
-        }
-
-        @Override
-        public void onHalfClose() {
-            halfClosed = true;
-            if (!renewing) {
-                end(Status.OK);
-            }
-        }
-
-        @Override
-        public void onCancel() {
-            ended = true;
+        protected void onEnd() {
             shared.leader().remove(this);
         }
 
         @Override
         public void leaderLost() {
-            end(Statuses.of(EtcdError.NO_LEADER));
-        }
-
-        private void answer(LeaseKeepAliveResponse response) {
-            if (ended) {
-                return;
-            }
-            if (!headersSent) {
-                headersSent = true;
-                call.sendHeaders(new Metadata());
-            }
-            call.sendMessage(response);
-            renewing = false;
-            if (halfClosed) {
-                end(Status.OK);
-            } else {
-                readOn();
-            }
-        }
-
-        /** A client that does not read its answers is not read either. */
-        private void readOn() {
-            if (!ended && !asked && !renewing && !halfClosed && call.isReady()) {
-                asked = true;
-                call.request(1);
-            }
-        }
-
-        private void end(Status status) {
-            if (!ended) {
-                ended = true;
-                shared.leader().remove(this);
-                call.close(status, new Metadata());
-            }
+            close(Statuses.of(EtcdError.NO_LEADER));
         }
     }
 }

@@ -150,7 +150,7 @@ class UnaryServicesTest {
     }
 
     @Test
-    void renewsOneAfterTheOther() throws Exception {
+    void passesRenewalsOnBeforeEarlierOnesAreAnsweredAndKeepsTheirOrder() throws Exception {
         var waiting = new LinkedBlockingQueue<Runnable>();
         member.on(
                 "keepAlive",
@@ -165,10 +165,12 @@ class UnaryServicesTest {
             requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         }
         requests.onCompleted();
+        List<Runnable> replies = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
-            Runnable reply = waiting.poll(10, TimeUnit.SECONDS);
-            assertThat(waiting).isEmpty();
-            reply.run();
+            replies.add(0, waiting.poll(10, TimeUnit.SECONDS));
+        }
+        replies.forEach(Runnable::run);
+        for (long id = 1; id <= 3; id++) {
             assertThat(answers.next(LeaseKeepAliveResponse.class).getID()).isEqualTo(id);
         }
         assertThat(answers.status().isOk()).isTrue();

@@ -35,7 +35,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,8 +66,6 @@ final class Services implements AutoCloseable {
             LockGrpc.getServiceDescriptor(),
             ElectionGrpc.getServiceDescriptor(),
             HealthGrpc.getServiceDescriptor());
-
-    private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(5);
 
     private final Client backend;
     private final Options options;
@@ -114,9 +111,7 @@ final class Services implements AutoCloseable {
         handlers.put(
                 WatchGrpc.getWatchMethod().getFullMethodName(),
                 new WatchProxy(backend, loop, meters, options.maxSendBytes(), options.before35()).definition());
-        handle(
-                LeaseGrpc.getLeaseKeepAliveMethod(),
-                new KeepAliveProxy(Backend.over(backend.channel(), RENEWAL_TIMEOUT), loop));
+        handle(LeaseGrpc.getLeaseKeepAliveMethod(), new KeepAliveProxy(backend, loop));
         if (!options.registration().address().isEmpty()) {
             handle(
                     ClusterGrpc.getMemberListMethod(),

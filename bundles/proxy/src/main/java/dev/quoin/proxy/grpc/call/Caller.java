@@ -1,12 +1,14 @@
 package dev.quoin.proxy.grpc.call;
 
 import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.client.Client;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
 
 /**
  * On whose behalf a call goes to the cluster.
@@ -31,9 +33,9 @@ public record Caller(Identity identity, boolean requireLeader, String apiVersion
                 Context.current().withValue(ChargedResponses.CLIENT, CallContext.memory()));
     }
 
-    /** The same caller for work that others share, which must not end with this one's call. */
-    public Caller detached() {
-        return new Caller(identity, requireLeader, apiVersion, Context.ROOT);
+    /** Returns a view of a client whose calls carry this caller's headers, but not its deadline. */
+    public Client viewOf(Client client) {
+        return client.intercept(MetadataUtils.newAttachHeadersInterceptor(headers()));
     }
 
     Caller within(Context other) {

@@ -1,27 +1,25 @@
 package dev.quoin.proxy.grpc.lease;
 
 import dev.quoin.api.endpoint.CallContext;
-import dev.quoin.api.memory.Charge;
-import dev.quoin.proxy.grpc.call.Backend;
+import dev.quoin.calls.lease.KeepAliveStream;
+import dev.quoin.client.Client;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Futures;
 import dev.quoin.proxy.grpc.call.Identity;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
-import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Serves {@code LeaseKeepAlive} with at most one renewal in flight for each lease and caller identity. Requests that arrive
@@ -29,149 +27,90 @@ import java.util.concurrent.Executor;
  * the loop.
  */
 public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
-    /** Unanswered requests of one stream. */
-    private static final int WINDOW = 128;
+    /** The heap that a renewal holds, with its part of a stream to the cluster. */
+    private static final int RENEWAL_BYTES = 1 << 10;
 
-    /** A renewal that waits, with its call to the cluster. */
-    private static final int RENEWAL_BYTES = 2 << 10;
+    /** A renewal outlives the call that started it, so it needs a time limit. It is longer than a member's default one. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private record Key(Identity identity, boolean requireLeader, long lease) {}
 
-    private final Backend cluster;
+    /** Renews leases in the cluster on behalf of one caller. */
+    interface Upstream {
+        CompletableFuture<LeaseKeepAliveResponse> renew(long leaseId);
+    }
+
+    private final Function<Caller, Upstream> upstreams;
     private final Executor loop;
     /** For each renewal in flight, the one after it. */
     private final Map<Key, CompletableFuture<LeaseKeepAliveResponse>> queued = new HashMap<>();
 
     private final Set<Key> inFlight = new HashSet<>();
 
-    /**
-     * Creates the handler.
-     *
-     * @param cluster must time out, since a renewal outlives the call that started it
-     */
-    public KeepAliveProxy(Backend cluster, Executor loop) {
-        this.cluster = cluster;
+    public KeepAliveProxy(Client cluster, Executor loop) {
+        this(caller -> upstream(caller.viewOf(cluster)), loop);
+    }
+
+    KeepAliveProxy(Function<Caller, Upstream> upstreams, Executor loop) {
+        this.upstreams = upstreams;
         this.loop = loop;
     }
 
-    private CompletableFuture<LeaseKeepAliveResponse> renew(Caller caller, LeaseKeepAliveRequest request) {
-        Key key = new Key(caller.identity(), caller.requireLeader(), request.getID());
-        CompletableFuture<LeaseKeepAliveResponse> result =
-                queued.computeIfAbsent(key, absent -> new CompletableFuture<>());
-        if (inFlight.add(key)) {
-            send(key, caller, request);
-        }
-        return result;
-    }
-
-    private void send(Key key, Caller caller, LeaseKeepAliveRequest request) {
-        CompletableFuture<LeaseKeepAliveResponse> result = queued.remove(key);
-        if (result == null) {
-            inFlight.remove(key);
-            return;
-        }
-        Futures.onDone(
-                cluster.call(caller, LeaseGrpc.getLeaseKeepAliveMethod(), request), loop, (response, failure) -> {
-                    send(key, caller, request);
-                    if (failure == null) {
-                        result.complete(response);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
+    private static Upstream upstream(Client client) {
+        return leaseId -> client.keepAliveOnce(leaseId, TIMEOUT);
     }
 
     @Override
     public ServerCall.Listener<LeaseKeepAliveRequest> startCall(
             ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Metadata headers) {
-        call.request(WINDOW);
-        return new KeepAliveStream(call, Caller.of(headers).detached());
+        Caller caller = Caller.of(headers);
+        Upstream upstream = upstreams.apply(caller);
+        KeepAliveStream stream = new KeepAliveStream(call, loop, CallContext.memory(), RENEWAL_BYTES) {
+            @Override
+            protected void renew(long leaseId, Renewal renewal) {
+                Key key = new Key(caller.identity(), caller.requireLeader(), leaseId);
+                Futures.onDone(nextRenewal(key, upstream), (response, failure) -> {
+                    if (failure == null) {
+                        renewal.succeed(response);
+                    } else {
+                        renewal.fail(forClient(Status.fromThrowable(failure)));
+                    }
+                });
+            }
+        };
+        stream.start();
+        return stream;
     }
 
-    /** Answers in the order of the requests, and reads one more for each response that the client can take. */
-    private final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
-        private final ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
-        private final Caller caller;
-        private final Deque<CompletableFuture<LeaseKeepAliveResponse>> pending = new ArrayDeque<>();
-        private final Charge memory = CallContext.memory().child(Charge.Kind.REQUEST);
-        private boolean headersSent;
-        private boolean halfClosed;
-        private boolean closed;
+    /** Clients open a new stream after UNAVAILABLE, but give up after other codes. */
+    private static Status forClient(Status status) {
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? Status.UNAVAILABLE.withDescription("etcdserver: request timed out")
+                : status;
+    }
 
-        KeepAliveStream(ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Caller caller) {
-            this.call = call;
-            this.caller = caller;
+    private CompletableFuture<LeaseKeepAliveResponse> nextRenewal(Key key, Upstream upstream) {
+        CompletableFuture<LeaseKeepAliveResponse> result =
+                queued.computeIfAbsent(key, absent -> new CompletableFuture<>());
+        if (inFlight.add(key)) {
+            send(key, upstream);
         }
+        return result;
+    }
 
-        @Override
-        public void onMessage(LeaseKeepAliveRequest sent) {
-            // Without unknown fields, which could be large.
-            LeaseKeepAliveRequest request =
-                    LeaseKeepAliveRequest.newBuilder().setID(sent.getID()).build();
-            memory.add(RENEWAL_BYTES);
-            loop.execute(() -> {
-                if (closed) {
-                    return;
-                }
-                if (memory.isOverdrawn() && !pending.isEmpty()) {
-                    close(Status.UNAVAILABLE.withDescription(memory.refusal(0)));
-                    return;
-                }
-                CompletableFuture<LeaseKeepAliveResponse> renewal = renew(caller, request);
-                pending.add(renewal);
-                Futures.onDone(renewal, (response, failure) -> flush());
-            });
+    private void send(Key key, Upstream upstream) {
+        CompletableFuture<LeaseKeepAliveResponse> result = queued.remove(key);
+        if (result == null) {
+            inFlight.remove(key);
+            return;
         }
-
-        @Override
-        public void onReady() {
-            loop.execute(this::flush);
-        }
-
-        @Override
-        public void onHalfClose() {
-            loop.execute(() -> {
-                halfClosed = true;
-                flush();
-            });
-        }
-
-        @Override
-        public void onCancel() {
-            loop.execute(() -> closed = true);
-        }
-
-        private void flush() {
-            while (!closed && !pending.isEmpty() && pending.element().isDone() && call.isReady()) {
-                try {
-                    respond(pending.remove().join());
-                } catch (CompletionException e) {
-                    Status status = Status.fromThrowable(e);
-                    // Clients open a new stream after UNAVAILABLE, but give up after other codes.
-                    close(
-                            status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                                    ? Status.UNAVAILABLE.withDescription("etcdserver: request timed out")
-                                    : status);
-                }
+        Futures.onDone(upstream.renew(key.lease()), loop, (response, failure) -> {
+            send(key, upstream);
+            if (failure == null) {
+                result.complete(response);
+            } else {
+                result.completeExceptionally(failure);
             }
-            if (!closed && halfClosed && pending.isEmpty()) {
-                close(Status.OK);
-            }
-        }
-
-        private void respond(LeaseKeepAliveResponse response) {
-            if (!headersSent) {
-                headersSent = true;
-                call.sendHeaders(new Metadata());
-            }
-            call.sendMessage(response);
-            memory.add(-RENEWAL_BYTES);
-            call.request(1);
-        }
-
-        private void close(Status status) {
-            closed = true;
-            call.close(status, new Metadata());
-        }
+        });
     }
 }

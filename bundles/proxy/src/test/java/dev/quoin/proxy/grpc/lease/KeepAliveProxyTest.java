@@ -2,8 +2,6 @@ package dev.quoin.proxy.grpc.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.proxy.grpc.call.Backend;
-import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
@@ -20,13 +18,9 @@ final class KeepAliveProxyTest {
     private final List<CompletableFuture<LeaseKeepAliveResponse>> renewals = new ArrayList<>();
     private final List<Long> answers = new ArrayList<>();
     private final KeepAliveProxy proxy = new KeepAliveProxy(
-            new Backend() {
-                @Override
-                @SuppressWarnings("unchecked") // Only keep-alives are sent.
-                public <Q, R> CompletableFuture<R> call(Caller caller, MethodDescriptor<Q, R> method, Q request) {
-                    renewals.add(new CompletableFuture<>());
-                    return (CompletableFuture<R>) renewals.get(renewals.size() - 1);
-                }
+            caller -> leaseId -> {
+                renewals.add(new CompletableFuture<>());
+                return renewals.get(renewals.size() - 1);
             },
             Runnable::run);
 
