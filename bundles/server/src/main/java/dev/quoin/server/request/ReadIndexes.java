@@ -13,7 +13,9 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Makes reads linearizable (thesis §6.4). Reads that arrive while a ReadIndex request is outstanding share the next one.
  *
  * <p>Every request, also a retry, has a context of its own: the response to an earlier one is not valid for reads that arrived
- * after it was sent (etcd#20418).
+ * after it was sent (etcd#20418). A retry is for the same reads as the first attempt, so the response to any of their attempts
+ * confirms them, however long a round trip takes.
  */
 public final class ReadIndexes {
 
@@ -40,6 +43,11 @@ public final class ReadIndexes {
     private final Counter failures;
     private List<Consumer<@Nullable MemberException>> waiting = new ArrayList<>();
     private List<Consumer<@Nullable MemberException>> asked = List.of();
+    /** The contexts of all attempts for the reads in {@link #asked}. The time-out limits their number. */
+    private Set<Long> attempts = new HashSet<>();
+    /** The attempts for the reads that were confirmed last. Further responses to them are expected, and are not logged. */
+    private Set<Long> confirmedAttempts = Set.of();
+
     private long context;
     private long retryAtNanos;
     private long deadlineNanos;
@@ -96,10 +104,10 @@ public final class ReadIndexes {
         long received = ByteBuffer.wrap(state.context()).getLong();
         List<Consumer<@Nullable MemberException>> answered;
         synchronized (this) {
-            if (asked.isEmpty()) {
+            if (asked.isEmpty() || confirmedAttempts.contains(received)) {
                 return;
             }
-            if (received != context) {
+            if (!attempts.contains(received)) {
                 LOG.atWarn()
                         .addKeyValue("sent-request-id", unsigned(context))
                         .addKeyValue("received-request-id", unsigned(received))
@@ -109,13 +117,14 @@ public final class ReadIndexes {
                 return;
             }
             answered = asked;
+            confirmedAttempts = attempts;
             next();
         }
         applied.whenReached(state.index(), () -> answered.forEach(read -> read.accept(null)));
     }
 
     /**
-     * Repeats the outstanding request at once. A former leader will not answer it, and a new one does so only after its first
+     * Repeats the outstanding request at once. A former leader may never answer it, and a new one does so only after its first
      * commit. The new read index is no lower than the old one would have been.
      */
     public synchronized void leaderChanged() {
@@ -179,6 +188,7 @@ public final class ReadIndexes {
 
     private void ask() {
         asked = waiting;
+        attempts = new HashSet<>();
         waiting = new ArrayList<>();
         long now = clock.nanos();
         deadlineNanos = now + timeoutNanos;
@@ -191,6 +201,7 @@ public final class ReadIndexes {
 
     private void send(long now) {
         context = ids.next();
+        attempts.add(context);
         retryAtNanos = now + RETRY_NANOS;
         loop.readIndex(ByteBuffer.allocate(Long.BYTES).putLong(context).array());
     }

@@ -61,19 +61,21 @@ class ReadIndexesTest {
     }
 
     @Test
-    void asksAgainWithAFreshContextAndTakesNoAnswerToTheOldOne() throws Exception {
+    void aLateResponseConfirmsTheReadsOfItsRequestButNoLaterOnes() throws Exception {
         read("a");
+        read("b");
         reads.poll();
         assertThat(questions()).hasSize(1);
         clock.pass(Duration.ofMillis(500));
         reads.poll();
         assertThat(questions()).hasSize(2);
         confirm(questions().get(0), APPLIED);
-        assertThat(answers).isEmpty();
-        assertThat(meters.count(SLOW)).isEqualTo(1);
+        assertThat(answers).containsExactly("a ok");
         confirm(questions().get(1), APPLIED);
         assertThat(answers).containsExactly("a ok");
-        assertThat(meters.count(SLOW)).isEqualTo(1);
+        confirm(questions().get(2), APPLIED);
+        assertThat(answers).containsExactly("a ok", "b ok");
+        assertThat(meters.count(SLOW)).isZero();
     }
 
     @Test
@@ -86,21 +88,23 @@ class ReadIndexesTest {
         assertThat(answers).containsExactly("a " + text);
         assertThat(meters.count(SLOW)).isEqualTo(1);
         assertThat(questions()).as("for the one that came later").hasSize(2);
+        confirm(questions().get(0), APPLIED);
+        assertThat(answers).containsExactly("a " + text);
+        assertThat(meters.count(SLOW)).isEqualTo(2);
         confirm(questions().get(1), APPLIED);
         assertThat(answers).containsExactly("a " + text, "b ok");
     }
 
     @Test
-    void asksAnotherLeaderWhatTheOneBeforeWasAskedAndTakesItsAnswerAlone() throws Exception {
+    void asksAnotherLeaderWhatTheOneBeforeWasAsked() throws Exception {
         reads.leaderChanged();
         assertThat(questions()).as("nobody had asked").isEmpty();
         read("a");
         read("b");
         reads.leaderChanged();
         assertThat(questions()).hasSize(2).doesNotHaveDuplicates();
-        confirm(questions().get(0), APPLIED);
-        assertThat(answers).isEmpty();
         confirm(questions().get(1), APPLIED);
+        confirm(questions().get(0), APPLIED);
         assertThat(answers).containsExactly("a ok");
         confirm(questions().get(2), APPLIED);
         assertThat(answers).containsExactly("a ok", "b ok");
