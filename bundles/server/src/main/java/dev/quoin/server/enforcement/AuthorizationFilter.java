@@ -105,7 +105,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         Caller caller = call.caller();
         if (!state.enabled() && tokenIsAhead(caller)) {
             // Authentication may have been enabled by entries that this member has yet to apply.
-            reads.whenLinearizable(failure -> decide(call, reply, serve));
+            whenCaughtUp(call, failure -> decide(call, reply, serve));
         } else if (refusal(state, call) == null) {
             permitted(call, state, reply, serve);
         } else if (!unverified(caller)) {
@@ -206,12 +206,30 @@ public final class AuthorizationFilter implements AutoCloseable {
             decide(call, reply, serve);
             return;
         }
-        reads.whenLinearizable(failure -> {
+        whenCaughtUp(call, failure -> {
             if (failure != null && call.kind().linearizable()) {
                 reply.failed(failure);
             } else {
                 decide(call, reply, serve);
             }
+        });
+    }
+
+    /**
+     * A watch stream creates one watcher at a time, so a read index for each refusal would delay all the watchers behind it. A
+     * stream therefore catches up once for each auth revision. Its further refusals rest on this member's state, as all of etcd's do.
+     */
+    private void whenCaughtUp(Call call, Consumer<@Nullable MemberException> next) {
+        CountedWatchStream stream = call.stream();
+        if (stream != null && stream.hasCaughtUp(call.caller(), store.state().revision())) {
+            next.accept(null);
+            return;
+        }
+        reads.whenLinearizable(failure -> {
+            if (stream != null && failure == null) {
+                stream.caughtUp(call.caller(), store.state().revision());
+            }
+            next.accept(failure);
         });
     }
 

@@ -6,6 +6,7 @@ import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.server.request.ForwardingWatchStream;
@@ -37,12 +38,25 @@ public final class CountedWatchStream extends ForwardingWatchStream implements W
 
     private boolean closed;
 
+    private volatile @Nullable CatchUp lastCatchUp;
+
+    private record CatchUp(Caller caller, long authRevision) {}
+
     /** @param counts the watchers of each user that has any; a concurrent map that all streams share */
     public CountedWatchStream(Map<String, Integer> counts, Watches next, WatchListener listener, Runnable stopped)
             throws MemberException {
         this.counts = counts;
         this.listener = listener;
         this.stream = next.open(this, stopped);
+    }
+
+    /** Records that the member has caught up with the leader for a caller of this stream, and found this auth revision. */
+    void caughtUp(Caller caller, long authRevision) {
+        lastCatchUp = new CatchUp(caller, authRevision);
+    }
+
+    boolean hasCaughtUp(Caller caller, long authRevision) {
+        return new CatchUp(caller, authRevision).equals(lastCatchUp);
     }
 
     /** Reserves the next watcher for a user, and returns the user's number of watchers including it. */
