@@ -16,6 +16,7 @@ import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MemberVersions;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +46,8 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private volatile boolean ready;
     private long leader;
 
-    /** Touched only by the apply thread. */
-    private boolean publishing;
+    /** The term in which the attributes were last proposed. Touched only by the apply thread. */
+    private long publicationTerm = -1;
 
     /** This member was removed from its cluster. */
     static final class RemovedException extends Exception {
@@ -94,7 +95,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         this.versions = new ClusterVersions(
                 headers.memberId(),
                 state.membership(),
-                new MemberVersions(peers, headers.clusterId()),
+                new MemberVersions(peers, headers.clusterId(), Duration.ofMillis(options.requestTimeoutMillis())),
                 consensus.loop(),
                 publication);
         this.leaderChanges =
@@ -200,12 +201,16 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     }
 
     /**
-     * Publishes this member's attributes once, as soon as the leader is in the applied membership. Before that the transport
-     * has no route to the leader, and the proposal would be lost until it times out. The apply thread.
+     * Publishes this member's attributes as soon as the leader is in the applied membership. Before that the transport
+     * has no route to the leader, and the proposal would be lost until it times out. It may also be lost with a
+     * leader, so it is repeated in each term until the member is ready. The apply thread.
      */
     private void publish() {
-        if (!publishing && state.membership().member(consensus.loop().leader()) != null) {
-            publishing = true;
+        long term = consensus.loop().term();
+        if (!ready
+                && term != publicationTerm
+                && state.membership().member(consensus.loop().leader()) != null) {
+            publicationTerm = term;
             publication.publish(this::published);
         }
     }

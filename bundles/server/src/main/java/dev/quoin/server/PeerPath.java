@@ -24,7 +24,6 @@ import dev.quoin.server.snapshot.SnapshotTaker;
 import dev.quoin.server.snapshot.SnapshotTrees;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,10 +63,7 @@ final class PeerPath implements AutoCloseable {
         this.state = state;
         traffic = new AppendTraffic(options.name(), booted.memberId(), dependencies.clock());
         peers = new Peers(booted.memberId(), state.membership(), removal, traffic);
-        MemberInquiry inquiry = new MemberInquiry(
-                access().requests(),
-                booted.clusterId(),
-                Duration.ofMillis(options.raft().electionMillis()));
+        MemberInquiry inquiry = new MemberInquiry(access().requests(), booted.clusterId(), options.inquiryTimeout());
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), dependencies.disk());
         sender = new SnapshotSender(

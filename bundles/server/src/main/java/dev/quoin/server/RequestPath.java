@@ -70,8 +70,6 @@ import java.util.function.Supplier;
 /** Wires the services that answer requests, with the proposals, read indexes and checks that they share. */
 final class RequestPath {
 
-    private static final Duration CONDITIONS_TIMEOUT = Duration.ofSeconds(1);
-
     final Timer ticker;
     final Conditions conditions;
     final Connections connections;
@@ -153,7 +151,7 @@ final class RequestPath {
         conditions = new Conditions(
                 headers.memberId(),
                 membership,
-                new MemberInquiry(peers.requests(), headers.clusterId(), CONDITIONS_TIMEOUT));
+                new MemberInquiry(peers.requests(), headers.clusterId(), options.inquiryTimeout()));
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals, conditions);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
         transfers = new Transfers(

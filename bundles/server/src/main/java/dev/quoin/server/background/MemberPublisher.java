@@ -17,6 +17,8 @@ import dev.quoin.server.membership.Version;
 import dev.quoin.server.request.Downgrades;
 import dev.quoin.server.request.Proposals;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,8 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
     private final Membership membership;
     private final Proposals proposals;
     private final AllowedEntries entries;
+    private final AtomicLong attempts = new AtomicLong();
+    private final AtomicBoolean succeeded = new AtomicBoolean();
     private volatile @Nullable Runnable refused;
 
     public MemberPublisher(
@@ -50,10 +54,14 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
         this.entries = entries;
     }
 
-    /** Publishes name and client URLs, retrying until that succeeds, and then runs the task. */
+    /**
+     * Publishes name and client URLs, retrying until that succeeds, and then runs the task. A further call adds an attempt: the
+     * first one that succeeds counts, and only the latest one is retried.
+     */
     public void publish(Runnable published) {
+        long attempt = attempts.incrementAndGet();
         proposeAttributes(outcome -> {
-            if (outcome.failure() == null) {
+            if (outcome.failure() == null && succeeded.compareAndSet(false, true)) {
                 // Scripts connect when they read "published", so the endpoint logs that once the ports are open.
                 LOG.atInfo()
                         .addKeyValue("local-member-id", MemberIds.hex(headers.memberId()))
@@ -62,7 +70,7 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
                         .addKeyValue("publish-timeout", options.requestTimeoutMillis() + "ms")
                         .log("committed local member attributes through raft");
                 published.run();
-            } else {
+            } else if (outcome.failure() != null && !succeeded.get() && attempt == attempts.get()) {
                 failed(outcome.failure(), published);
             }
         });

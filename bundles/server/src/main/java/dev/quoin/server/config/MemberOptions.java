@@ -4,6 +4,7 @@ import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.server.membership.EtcdRelease;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -132,6 +133,14 @@ public record MemberOptions(
     /** How long a request may take: etcd's 5 s for the log and two elections. */
     public long requestTimeoutMillis() {
         return 5_000 + 2 * raft.electionMillis();
+    }
+
+    /**
+     * How long another member may take to answer a query from its memory. On a new TLS connection that takes up to four round
+     * trips, so this is etcd's time-out for dialling a peer and one more election time-out.
+     */
+    public Duration inquiryTimeout() {
+        return Duration.ofMillis(1_000 + 2 * raft.electionMillis());
     }
 
     public static MemberOptions of(MemberConfig config) {

@@ -99,9 +99,8 @@ public final class Integrity {
                 new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
         DivergenceCheck divergence =
                 new DivergenceCheck(state.keyValues(), slow, workers, dependencies.clock(), fencing);
-        Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
-        ReplicaHashes others =
-                new ReplicaHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), turn));
+        ReplicaHashes others = new ReplicaHashes(
+                self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), options.inquiryTimeout()));
         comparison = new ReplicaComparison(
                 state.hashes(),
                 others,

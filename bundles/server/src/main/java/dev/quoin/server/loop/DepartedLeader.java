@@ -20,17 +20,21 @@ final class DepartedLeader {
     private static final Logger LOG = LoggerFactory.getLogger(DepartedLeader.class);
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Long enough for a pre-vote and a vote, each of which takes a round trip and a sync. */
-    static final int TURN_TICKS = 2;
+    /** A turn is for a pre-vote and a vote. Each takes a round trip, of which an election time-out should hold ten. */
+    private static final int TURNS_PER_TIMEOUT = 5;
+    /** The members' ticks are not aligned, so turns that are one tick apart could coincide. */
+    private static final int TURN_TICKS_MIN = 2;
 
     private final long self;
+    private final int turnTicks;
     private long ticks;
     private long turn = NEVER;
     private int round;
     private long term;
 
-    DepartedLeader(long self) {
+    DepartedLeader(long self, int electionTicks) {
         this.self = self;
+        this.turnTicks = Math.max(TURN_TICKS_MIN, electionTicks / TURNS_PER_TIMEOUT);
     }
 
     /** Schedules this member's turn, if the departed member is its leader. */
@@ -48,8 +52,8 @@ final class DepartedLeader {
                 .sorted(Long::compareUnsigned)
                 .toList();
         int place = candidates.indexOf(self);
-        round = TURN_TICKS * candidates.size();
-        turn = place < 0 ? NEVER : ticks + 1 + (long) TURN_TICKS * place;
+        round = turnTicks * candidates.size();
+        turn = place < 0 ? NEVER : ticks + 1 + (long) turnTicks * place;
     }
 
     /** Begins a pre-vote if it is this member's turn, and no election has begun since the leader departed. */

@@ -26,8 +26,8 @@ final class ForwardedProposals {
      */
     static final long HELD_BYTES_MAX = 16 << 20;
 
-    /** How long a proposal is held: about as long as a leadership transfer may take. */
-    static final int HELD_TICKS_MAX = 20;
+    /** For how many election time-outs a proposal is held: one for a leadership transfer, and one for the election. */
+    private static final int HELD_TIMEOUTS = 2;
 
     private record Held(List<byte[]> data, long tick) {
 
@@ -38,6 +38,7 @@ final class ForwardedProposals {
 
     private final Raft raft;
     private final LogBacklog backlog;
+    private final long heldTicksMax;
     private final Queue<Held> held = new ArrayDeque<>();
     private long heldBytes;
     private long ticks;
@@ -45,9 +46,10 @@ final class ForwardedProposals {
     /** The last tick in which a proposal was admitted to a log that was too large. */
     private long excessTick = -1;
 
-    ForwardedProposals(Raft raft, LogBacklog backlog) {
+    ForwardedProposals(Raft raft, LogBacklog backlog, int electionTicks) {
         this.raft = raft;
         this.backlog = backlog;
+        this.heldTicksMax = (long) HELD_TIMEOUTS * electionTicks;
     }
 
     /** Takes any message from another member. All but proposals of normal entries go straight to Raft. */
@@ -68,7 +70,7 @@ final class ForwardedProposals {
     /** Drops expired proposals and retries the others, because Raft may have abandoned the transfer. */
     void tick() {
         ticks++;
-        while (!held.isEmpty() && ticks - held.element().tick > HELD_TICKS_MAX) {
+        while (!held.isEmpty() && ticks - held.element().tick > heldTicksMax) {
             release();
         }
         again();

@@ -49,10 +49,10 @@ public final class RaftLoop {
         this.applyLoop = applyLoop;
         this.executor = executors.serial("quoin-raft", this::work);
         this.inbox = new MessageInbox(executor);
-        this.forwarded = new ForwardedProposals(raft, logWriter.backlog());
+        this.forwarded = new ForwardedProposals(raft, logWriter.backlog(), settings.electionTicks());
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
-        this.departedLeader = new DepartedLeader(id);
+        this.departedLeader = new DepartedLeader(id, settings.electionTicks());
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
         this.readyHandler = new ReadyHandler(raft, logWriter, applyLoop, transport, executor, status, clock, forwarded);

@@ -4,12 +4,12 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.server.membership.MemberInquiry.Question;
 import dev.quoin.server.membership.MemberInquiry.Reading;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +55,31 @@ public final class Conditions {
         return own.stream().sorted().map(condition -> condition + "\n").collect(Collectors.joining());
     }
 
-    /** Whether the other voters that answer, and do not have the condition, are a quorum. Never fails. */
+    /**
+     * Whether the other voters that answer, and do not have the condition, are a quorum. Completes as soon as the missing answers
+     * cannot change the result, and never fails.
+     */
     public CompletableFuture<Boolean> quorumWithout(Condition condition) {
         List<ClusterMember> voters = membership.voters();
         Reading<Boolean> reading = (url, response, failure) -> isFree(response, condition);
-        return MemberInquiry.askOthers(voters, self, voter -> inquiry.ask(voter, Question.of(PATH), reading))
-                .thenApply(free -> 2 * Collections.frequency(free.values(), true) > voters.size());
+        List<ClusterMember> others =
+                voters.stream().filter(voter -> voter.id() != self).toList();
+        int quorum = voters.size() / 2 + 1;
+        if (others.size() < quorum) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        AtomicInteger free = new AtomicInteger();
+        AtomicInteger possiblyFree = new AtomicInteger(others.size());
+        for (ClusterMember voter : others) {
+            var unused = inquiry.ask(voter, Question.of(PATH), reading).thenAccept(answer -> {
+                boolean isFree = answer.orElse(false);
+                if (isFree ? free.incrementAndGet() >= quorum : possiblyFree.decrementAndGet() < quorum) {
+                    result.complete(isFree);
+                }
+            });
+        }
+        return result;
     }
 
     /** Empty without a valid response. etcd and earlier releases answer 404, and are taken to be free of every condition. */

@@ -17,13 +17,12 @@ import org.slf4j.LoggerFactory;
 public final class MemberVersions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberVersions.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final int OK = 200;
 
     private final MemberInquiry inquiry;
 
-    public MemberVersions(PeerRequests peers, long clusterId) {
-        this.inquiry = new MemberInquiry(peers, clusterId, TIMEOUT);
+    public MemberVersions(PeerRequests peers, long clusterId, Duration timeout) {
+        this.inquiry = new MemberInquiry(peers, clusterId, timeout);
     }
 
     /** The versions of all members, {@code own} for {@code self} included; empty if one of them did not answer. */

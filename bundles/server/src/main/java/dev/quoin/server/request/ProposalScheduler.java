@@ -93,8 +93,8 @@ final class ProposalScheduler {
         });
     }
 
-    /** Proposes again what Raft dropped for lack of a leader, unless the request has been answered since. */
-    void leaderChanged() {
+    /** Proposes again what Raft dropped, unless the request has been answered since. */
+    void proposeHeld() {
         for (int left = held.size(); left > 0; left--) {
             Held next = held.poll();
             Pending waiting = next == null ? null : pending.get(next.id());
@@ -118,6 +118,10 @@ final class ProposalScheduler {
             }
         });
         held.removeIf(proposal -> pending.get(proposal.id()) == null);
+        // A leader drops proposals during a leadership transfer, and no event reports that it has abandoned one.
+        if (loop.leading()) {
+            proposeHeld();
+        }
     }
 
     /** Proposes a request if the log has room again. Its time-out restarts, so that the wait cannot make its outcome unknown. */

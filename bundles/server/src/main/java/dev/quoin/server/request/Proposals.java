@@ -238,10 +238,10 @@ public final class Proposals implements Proposed {
 
     /** Proposes again the pending requests that Raft dropped while there was no leader. */
     public void leaderChanged() {
-        scheduler.leaderChanged();
+        scheduler.proposeHeld();
     }
 
-    /** Fails the requests that have timed out, and proposes those that waited for a snapshot. One thread. */
+    /** Fails the requests that have timed out, and proposes those that need wait no longer. One thread. */
     public void expire() {
         long now = clock.nanos();
         scheduler.sweep(now, (id, waiting) -> {

@@ -9,6 +9,7 @@ import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Version;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,11 @@ class ClusterVersionsTest {
     private final List<String> proposed = new ArrayList<>();
     private final List<Runnable> underWay = new ArrayList<>();
     private final ClusterVersions versions = new ClusterVersions(
-            ScriptedLoop.ID, members.membership, new MemberVersions(peers, 0xabc), scripted.loop, new Proposer());
+            ScriptedLoop.ID,
+            members.membership,
+            new MemberVersions(peers, 0xabc, Duration.ofSeconds(7)),
+            scripted.loop,
+            new Proposer());
 
     @BeforeEach
     void lead() throws Exception {

@@ -30,7 +30,7 @@ class DepartedLeaderTest {
 
     @Test
     void nothingHappensWhereAnotherMemberIsGone() {
-        DepartedLeader departed = new DepartedLeader(1);
+        DepartedLeader departed = new DepartedLeader(1, 10);
         departed.departed(raft, 2);
         tick(departed, 10);
         assertThat(raft.softState().leader()).isEqualTo(3);
@@ -45,7 +45,7 @@ class DepartedLeaderTest {
 
     @Test
     void aMemberThatHearsALeaderBeforeItsTurnDoesNotCampaign() {
-        DepartedLeader departed = new DepartedLeader(2);
+        DepartedLeader departed = new DepartedLeader(2, 10);
         departed.departed(raft, 3);
         tick(departed, 1);
         raft.state = new SoftState(1, RaftRole.FOLLOWER);
@@ -55,7 +55,7 @@ class DepartedLeaderTest {
 
     @Test
     void anElectionThatIsUnderWayIsNotDisturbed() {
-        DepartedLeader departed = new DepartedLeader(2);
+        DepartedLeader departed = new DepartedLeader(2, 10);
         departed.departed(raft, 3);
         raft.term = 3;
         tick(departed, 10);
@@ -64,7 +64,7 @@ class DepartedLeaderTest {
 
     /** The ticks at which a member asks for pre-votes. */
     private List<Integer> preCampaigns(long self, int ticks) {
-        DepartedLeader departed = new DepartedLeader(self);
+        DepartedLeader departed = new DepartedLeader(self, 10);
         departed.departed(raft, 3);
         List<Integer> at = new ArrayList<>();
         for (int tick = 1; tick <= ticks; tick++) {

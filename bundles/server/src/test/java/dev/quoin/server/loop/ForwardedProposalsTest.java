@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 
 class ForwardedProposalsTest {
 
+    private static final int ELECTION_TICKS = 50;
+
     private final ScriptedRaft raft = new ScriptedRaft();
     private final LogBacklog backlog = new LogBacklog(() -> 0, 6_000);
-    private final ForwardedProposals forwarded = new ForwardedProposals(raft, backlog);
+    private final ForwardedProposals forwarded = new ForwardedProposals(raft, backlog, ELECTION_TICKS);
 
     @Test
     void whatComesDuringALeadershipTransferIsProposedAfterItInOrder() {
@@ -46,7 +48,7 @@ class ForwardedProposalsTest {
     void whoseProposerHasGivenUpIsForgotten() {
         raft.dropping = true;
         forwarded.step(proposal("a"));
-        for (int i = 0; i <= ForwardedProposals.HELD_TICKS_MAX; i++) {
+        for (int i = 0; i <= 2 * ELECTION_TICKS; i++) {
             forwarded.tick();
         }
         raft.dropping = false;
