@@ -80,7 +80,9 @@ final class ReadLogCallTest {
                 .addLengthDelimited(ByteString.copyFrom(new byte[1 << 20]))
                 .build();
         ReadLogCall reading = read(NOW);
-        budget.account().open(Charge.Kind.RESPONSE).add(budget.limit());
+        for (int i = 0; i < 10; i++) {
+            budget.account().open(Charge.Kind.RESPONSE).add(budget.limit() / 10);
+        }
 
         reading.done(RESPONSE.toBuilder()
                 .setUnknownFields(

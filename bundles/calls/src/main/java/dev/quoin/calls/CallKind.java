@@ -1,5 +1,7 @@
 package dev.quoin.calls;
 
+import dev.quoin.api.memory.CallTypes;
+import dev.quoin.api.memory.Charge;
 import io.grpc.MethodDescriptor;
 import java.util.Set;
 
@@ -9,10 +11,11 @@ import java.util.Set;
  * @param lasting whether a call may stay open for as long as its client likes
  * @param essential whether it may use the budget's reserve
  * @param oneRequest whether the client sends a single message
+ * @param work whose shares of the budget it uses
  */
-public record CallKind(boolean lasting, boolean essential, boolean oneRequest) {
+public record CallKind(boolean lasting, boolean essential, boolean oneRequest, Charge.Work work) {
     /** The kind of a method that no service implements. */
-    static final CallKind UNKNOWN = new CallKind(false, false, true);
+    static final CallKind UNKNOWN = new CallKind(false, false, true, Charge.Work.READ);
 
     private static final Set<String> WAITS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
     private static final Set<String> ESSENTIAL = Set.of(
@@ -31,6 +34,7 @@ public record CallKind(boolean lasting, boolean essential, boolean oneRequest) {
         return new CallKind(
                 method.getType() != MethodDescriptor.MethodType.UNARY || WAITS.contains(name),
                 ESSENTIAL.contains(name),
-                method.getType().clientSendsOneMessage());
+                method.getType().clientSendsOneMessage(),
+                CallTypes.of(name));
     }
 }

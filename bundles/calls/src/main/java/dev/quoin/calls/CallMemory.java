@@ -47,6 +47,7 @@ public final class CallMemory implements AutoCloseable {
     public CallMemory(Account account, CallKind kind) {
         this.kind = kind;
         this.call = account.open(kind.lasting() ? Charge.Kind.LASTING : Charge.Kind.REQUEST, kind.essential());
+        call.classify(kind.work());
         this.messages = kind.oneRequest() && !kind.lasting() ? call : call.child(Charge.Kind.REQUEST);
     }
 

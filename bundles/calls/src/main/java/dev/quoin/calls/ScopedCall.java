@@ -1,6 +1,7 @@
 package dev.quoin.calls;
 
 import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.CallTypes;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
@@ -180,6 +181,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
             close(e.getStatus());
             return;
         }
+        CallTypes.reclassify(memory.call(), decoded);
         service.onMessage(decoded);
         memory.taken();
     }

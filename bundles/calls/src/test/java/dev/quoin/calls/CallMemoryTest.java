@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** The calls of one connection, with the budget of a container of 512 MiB. */
 class CallMemoryTest {
-    private static final CallKind UNARY = new CallKind(false, false, true);
-    private static final CallKind STREAM = new CallKind(true, false, false);
+    private static final CallKind UNARY = new CallKind(false, false, true, Charge.Work.READ);
+    private static final CallKind STREAM = new CallKind(true, false, false, Charge.Work.READ);
     private static final long CALL_BYTES = CallMemory.callBytes(250);
     private static final int MIB = 1 << 20;
 
@@ -49,7 +49,9 @@ class CallMemoryTest {
     @Test
     void aCallWaitsForItsOwnChargeUntilTooManyDo() {
         Charge others = budget.account().open(Charge.Kind.REQUEST);
-        others.add(budget.limit());
+        while (budget.used() < budget.limit()) {
+            others.child(Charge.Kind.REQUEST).add(MemoryBudget.SMALL_BYTES);
+        }
         List<String> admitted = new ArrayList<>();
         int waiting = 0;
         while (new CallMemory(connection, UNARY).admit(CALL_BYTES, () -> admitted.add("")) == Outcome.WAITS) {

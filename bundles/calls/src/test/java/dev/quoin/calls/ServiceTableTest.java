@@ -2,6 +2,7 @@ package dev.quoin.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.memory.Charge;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import io.grpc.BindableService;
@@ -59,8 +60,10 @@ final class ServiceTableTest {
         table.add(service(KVGrpc.getDeleteRangeMethod()), new CallScope());
         table.add(service(WatchGrpc.getWatchMethod()), new CallScope());
 
-        assertThat(table.kind("/etcdserverpb.KV/DeleteRange")).isEqualTo(new CallKind(false, true, true));
-        assertThat(table.kind("/etcdserverpb.Watch/Watch")).isEqualTo(new CallKind(true, false, false));
+        assertThat(table.kind("/etcdserverpb.KV/DeleteRange"))
+                .isEqualTo(new CallKind(false, true, true, Charge.Work.WRITE));
+        assertThat(table.kind("/etcdserverpb.Watch/Watch"))
+                .isEqualTo(new CallKind(true, false, false, Charge.Work.WATCH));
         assertThat(table.kind("/other.Service/Put")).isEqualTo(CallKind.UNKNOWN);
     }
 

@@ -11,7 +11,6 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
-import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.Member;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.CallScopes;
@@ -152,9 +151,8 @@ final class GateTest {
     void whatFindsNoRoomToWaitIsRefusedAtOnce() throws Exception {
         put("connects", 0).get();
         starts();
-        Charge others = endpoint.budget.account().open(Charge.Kind.REQUEST);
-        others.add(Running.BUDGET_BYTES);
-        others.child(Charge.Kind.WAITING).add(Running.BUDGET_BYTES);
+        FullBudget others = new FullBudget(endpoint.budget);
+        others.leaveNoRoomToWait();
         assertThatThrownBy(put("refused", 0)::get).hasMessageEndingWith("UNAVAILABLE: " + ReadinessGate.FULL);
         assertThat(clients.post("/echo", "x").get()).isEqualTo("503 " + ReadinessGate.FULL + "\n");
         others.close();

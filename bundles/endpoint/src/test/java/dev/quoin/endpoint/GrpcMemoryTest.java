@@ -64,6 +64,7 @@ final class GrpcMemoryTest {
         endpoint.services.add(new Careless(), new CallScope());
         clients = new Clients(endpoint.grpcPort());
         others = endpoint.budget.account().open(Charge.Kind.REQUEST);
+        others.classify(Charge.Work.WRITE);
     }
 
     @AfterEach
@@ -85,6 +86,15 @@ final class GrpcMemoryTest {
 
         others.set(0);
         large.get();
+    }
+
+    @Test
+    void writesAreServedWhileReadsHoldTheWholeBudget() throws Exception {
+        others.classify(Charge.Work.READ);
+        others.add(Running.BUDGET_BYTES / 5);
+        others.child(Charge.Kind.RESPONSE).add(Running.BUDGET_BYTES);
+        put(clients, "", 1).get();
+        put(clients, "", MIB).get();
     }
 
     @Test
@@ -135,32 +145,35 @@ final class GrpcMemoryTest {
 
     @Test
     void withAFullBudgetAllButDeletesWait() throws Exception {
-        others.add(Running.BUDGET_BYTES);
+        FullBudget full = new FullBudget(endpoint.budget);
         Future<PutResponse> put = put(clients, "", 1);
         assertThat(KVGrpc.newBlockingStub(clients.channel)
                         .deleteRange(DeleteRangeRequest.getDefaultInstance())
                         .getDeleted())
                 .isOne();
         assertThat(put).isNotDone();
-        others.set(0);
+        full.close();
         put.get();
     }
 
     @Test
     void theDeadlineOfACallEndsItsWait() {
-        others.add(Running.BUDGET_BYTES);
+        FullBudget full = new FullBudget(endpoint.budget);
+        long used = endpoint.budget.used();
         assertThatThrownBy(() -> KVGrpc.newBlockingStub(clients.channel)
                         .withDeadlineAfter(Duration.ofMillis(500))
                         .put(request("", MIB)))
                 .hasMessageStartingWith("DEADLINE_EXCEEDED");
-        await().until(() -> endpoint.budget.used() == others.bytes());
+        await().until(() -> endpoint.budget.used() == used);
+        full.close();
     }
 
     @Test
     void aCallIsRefusedWhenThereIsNoRoomEvenToWait() {
-        others.add(Running.BUDGET_BYTES);
-        others.child(Charge.Kind.WAITING).add(Running.BUDGET_BYTES);
+        FullBudget full = new FullBudget(endpoint.budget);
+        full.leaveNoRoomToWait();
         assertThatThrownBy(put(clients, "", 1)::get).hasMessageEndingWith(TOO_MANY);
+        full.close();
     }
 
     @Test

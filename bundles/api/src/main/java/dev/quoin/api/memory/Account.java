@@ -20,6 +20,6 @@ public final class Account {
      * @param essential whether it may use the reserve: for keep-alives, health checks and requests that free memory
      */
     public Charge open(Charge.Kind kind, boolean essential) {
-        return new Charge(this, kind, essential);
+        return new Charge(this, kind, essential, null);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.api.memory;
 
+import dev.quoin.api.memory.Admission.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,24 @@ public final class Charge implements AutoCloseable {
         RESPONSE
     }
 
+    /** What a call does. Each type of work has shares of the budget that the others cannot take. */
+    public enum Work {
+        /** A read, or any call that has not been classified. */
+        READ,
+        /** A read of a single key. */
+        KEY_READ,
+        /** A call that changes the store, a lease or the cluster. */
+        WRITE,
+        /** A stream of lease renewals. */
+        RENEWAL,
+        /** A watch whose client keeps up with its events. */
+        WATCH,
+        /** A watch that reads past revisions, and whose client has not been found slow. */
+        CATCH_UP,
+        /** A watch whose client reads slowly. */
+        SLOW_WATCH
+    }
+
     /** The end of the text of {@link #dropped}. */
     public static final String RESPONSE_DROPPED = ": the response was dropped; a write may have taken effect";
 
@@ -29,8 +48,17 @@ public final class Charge implements AutoCloseable {
     final Kind kind;
     final boolean essential;
 
+    /** The charge that {@link Account#open} returned, from which this one descends. It holds the {@link #work} of both. */
+    private final Charge root;
+
+    private volatile Work work = Work.READ;
+
     // Written under this lock, which is taken after the budget's.
     private volatile long bytes;
+    /** The class in which the bytes count. It is chosen when the charge grows, and kept while it shrinks. */
+    private volatile Share share;
+
+    private Work countedWork = Work.READ;
     private int retained;
     private boolean closed;
     private boolean ended;
@@ -40,7 +68,9 @@ public final class Charge implements AutoCloseable {
 
     private @Nullable List<Charge> children;
 
-    Charge(Account account, Kind kind, boolean essential) {
+    Charge(Account account, Kind kind, boolean essential, @Nullable Charge root) {
+        this.root = root == null ? this : root;
+        this.share = Share.of(kind, Work.READ, true, false);
         this.account = account;
         this.kind = kind;
         this.essential = essential;
@@ -59,9 +89,21 @@ public final class Charge implements AutoCloseable {
         return bytes;
     }
 
+    /**
+     * Sets the type of work of a whole call: of this charge, and of all that are related to it through {@link #child} and
+     * {@link #sibling}. The bytes that a charge already holds move to the new share when it next grows.
+     */
+    public void classify(Work type) {
+        root.work = type;
+    }
+
+    public Work work() {
+        return root.work;
+    }
+
     /** Opens another charge of the same connection, which its holder closes. */
     public Charge sibling(Kind otherKind) {
-        return account.open(kind == Kind.PEER ? Kind.PEER : otherKind, essential);
+        return new Charge(account, kind == Kind.PEER ? Kind.PEER : otherKind, essential, root);
     }
 
     /** Opens another charge of the same connection, which ends with this one at the latest. This one keeps a reference to it. */
@@ -80,15 +122,21 @@ public final class Charge implements AutoCloseable {
         return child;
     }
 
-    /** Takes bytes before they are allocated. Returns false if they do not fit, or if the charge has ended. */
+    /**
+     * Takes bytes before they are allocated. Returns false if they do not fit, if a charge that waits has the turn, or if this
+     * charge has ended.
+     */
     public boolean tryAdd(long more) {
-        if (more <= MemoryBudget.SMALL_BYTES) {
-            return addIfFits(more);
+        Share target = shareWith(more);
+        boolean moves = bytes > 0 && target != share;
+        // A request or a response grows only until it is complete. A stream never is, so it takes a turn each time.
+        boolean endless = work() != Work.READ && work() != Work.KEY_READ && work() != Work.WRITE;
+        boolean admitted = !target.borrows() || (bytesIn(target) > 0 && !endless);
+        boolean added = account.budget.addInTurn(this, target, more, admitted);
+        if (added && moves) {
+            account.budget.released();
         }
-        // One at a time: several large ones could each see the same room.
-        synchronized (account.budget) {
-            return addIfFits(more);
-        }
+        return added;
     }
 
     /** As {@link #tryAdd}, but up to the limit of the whole budget: for a call that has been admitted and cannot wait. */
@@ -96,18 +144,22 @@ public final class Charge implements AutoCloseable {
         if (tryAdd(more)) {
             return true;
         }
+        boolean freed;
         synchronized (account.budget) {
             synchronized (this) {
-                boolean fits = !ended
-                        && (kind == Kind.REQUEST || kind == Kind.RESPONSE)
-                        && couldHold(more)
-                        && account.budget.fitsLimit(more);
-                if (fits) {
-                    change(more);
+                if (ended
+                        || (kind != Kind.REQUEST && kind != Kind.RESPONSE)
+                        || !couldHold(more)
+                        || !account.budget.admission.mayExtend(this, more)) {
+                    return false;
                 }
-                return fits;
+                freed = change(more);
             }
         }
+        if (freed) {
+            account.budget.released();
+        }
+        return true;
     }
 
     /** As {@link #tryAdd}, for a new total. A smaller one always fits. */
@@ -122,22 +174,22 @@ public final class Charge implements AutoCloseable {
 
     /** Charges bytes that are already allocated, whether or not they fit. A negative number releases bytes. */
     public void add(long more) {
+        boolean freed;
         synchronized (this) {
-            change(Math.max(more, -bytes));
+            freed = change(Math.max(more, -bytes));
         }
-        if (more < 0) {
+        if (freed) {
             account.budget.released();
         }
     }
 
     /** As {@link #add}, for a new total. */
     public void set(long total) {
-        long more;
+        boolean freed;
         synchronized (this) {
-            more = total - bytes;
-            change(more);
+            freed = change(total - bytes);
         }
-        if (more < 0) {
+        if (freed) {
             account.budget.released();
         }
     }
@@ -150,28 +202,29 @@ public final class Charge implements AutoCloseable {
      * @return true if they were taken now
      */
     public boolean addOrWait(long more, Runnable granted) {
-        return (more <= MemoryBudget.SMALL_BYTES && !account.budget.isContended() && addIfFits(more))
+        return (more <= MemoryBudget.SMALL_BYTES && !account.budget.isContended() && tryAdd(more))
                 || account.budget.addOrEnqueue(this, more, granted);
     }
 
     /** Whether what this charge holds, and so many more bytes, fit into the share of calls that wait. */
     public boolean canWait(long more) {
-        return account.budget.fitsWaiting(account.usage, (parked ? 0 : bytes) + more);
+        return account.budget.admission.fitsFixed(Share.WAITING, account.usage, (parked ? 0 : bytes) + more);
     }
 
     /** Whether anything large would fit now. */
     public boolean hasRoom() {
-        return fits(MemoryBudget.SMALL_BYTES + 1);
+        long more = MemoryBudget.SMALL_BYTES + 1;
+        return check(shareWith(more), more) == Verdict.FITS;
     }
 
     /** Whether {@code more} bytes would fit if the budget were otherwise empty. */
     public boolean couldHold(long more) {
-        return bytes + more <= account.budget.bytesMax(this);
+        return bytes + more <= account.budget.admission.bytesMax(kind);
     }
 
-    /** Whether bytes that were counted without room have taken the budget past its limit. */
+    /** Whether bytes that were counted without room have taken the budget past its limit, and this type of work holds much of it. */
     public boolean isOverdrawn() {
-        return account.budget.isOverdrawn(this);
+        return account.budget.admission.isOverdrawn(this);
     }
 
     /** Records that a request was refused because {@code more} bytes did not fit, and returns the error text. */
@@ -180,7 +233,7 @@ public final class Charge implements AutoCloseable {
         String text = "etcdserver: too many requests";
         return couldHold(more)
                 ? text
-                : text + ": the request needs more than the " + (account.budget.bytesMax(this) >> 20)
+                : text + ": the request needs more than the " + (account.budget.admission.bytesMax(kind) >> 20)
                         + " MiB that the memory budget allows; send or ask for less, or give the server more memory";
     }
 
@@ -240,51 +293,78 @@ public final class Charge implements AutoCloseable {
         }
     }
 
-    private boolean fits(long more) {
-        return parked ? account.budget.fits(this, 0, bytes + more) : account.budget.fits(this, bytes, more);
+    /** The class of this charge if it grows by so many bytes. */
+    Share shareWith(long more) {
+        return account.budget.admission.share(this, bytes + more);
     }
 
-    synchronized boolean addIfFits(long more) {
-        if (ended || !fits(more)) {
-            return false;
+    long bytesIn(Share other) {
+        return share == other ? bytes : 0;
+    }
+
+    synchronized Verdict check(Share target, long more) {
+        return ended ? Verdict.PASSABLE : account.budget.admission.check(this, target, more);
+    }
+
+    synchronized boolean addIfFits(Share target, long more) {
+        boolean fits = check(target, more) == Verdict.FITS;
+        if (fits) {
+            recount(parked ? Share.WAITING : target, work(), more);
         }
-        change(more);
-        return true;
+        return fits;
     }
 
     /** Returns false if the charge has ended. */
     synchronized boolean beginWait() {
         waited = true;
-        park(kind == Kind.REQUEST && canWait(0));
+        if (kind == Kind.REQUEST && canWait(0)) {
+            parked = true;
+            recount(Share.WAITING, countedWork, 0);
+        }
         return !ended;
     }
 
-    synchronized boolean endWaitIfFits(long more) {
-        boolean added = addIfFits(more);
-        if (added) {
-            park(false);
+    synchronized Verdict endWaitIfFits(Share target, long more) {
+        Verdict verdict = check(target, more);
+        if (verdict == Verdict.FITS) {
+            parked = false;
+            recount(target, work(), more);
         }
-        return added;
+        return verdict;
     }
 
-    private void park(boolean waits) {
-        if (parked != waits) {
-            count(waits ? Kind.WAITING : kind, bytes);
-            count(waits ? kind : Kind.WAITING, -bytes);
-            parked = waits;
+    /** Returns whether a class holds less than before, so that a charge that waits may fit now. */
+    private boolean change(long more) {
+        if (ended || more == 0) {
+            return false;
         }
+        if (more < 0 || parked) {
+            recount(share, countedWork, more);
+            return more < 0;
+        }
+        Share target = shareWith(more);
+        boolean moves = bytes > 0 && target != share;
+        recount(target, work(), more);
+        return moves;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock; volatile for readers without it
-    private void change(long more) {
-        if (!ended && more != 0) {
-            bytes += more;
-            count(parked ? Kind.WAITING : kind, more);
+    private void recount(Share target, Work type, long more) {
+        long before = bytes;
+        if (target == share && type == countedWork) {
+            count(target, type, more);
+        } else {
+            count(target, type, before + more);
+            count(share, countedWork, -before);
+            share = target;
+            countedWork = type;
         }
+        bytes = before + more;
     }
 
-    private void count(Kind as, long more) {
-        account.usage.add(as, essential, more);
-        account.budget.count(as, essential, more);
+    private void count(Share in, Work type, long more) {
+        if (more != 0) {
+            account.usage.add(in, type, essential, more);
+            account.budget.count(in, type, essential, more);
+        }
     }
 }

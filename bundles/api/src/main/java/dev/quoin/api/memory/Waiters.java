@@ -1,86 +1,122 @@
 package dev.quoin.api.memory;
 
-import java.util.ArrayDeque;
+import dev.quoin.api.memory.Admission.Verdict;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Objects;
 
 /**
- * The charges that wait for memory. A connection has a queue for each kind and size of charge, so that neither a response nor a
- * small request waits behind a large request. Guarded by the budget.
+ * The charges that wait for memory. Within a class, connections are served round-robin, and each connection's charges in order of
+ * arrival. A connection keeps its turn until its class has room, so its first charge is overtaken at most once by each other
+ * connection. Only a connection that is at its own limit is skipped. Guarded by the budget, except for {@link #hasAny}.
  */
 final class Waiters {
-    private record QueueKey(Account account, Charge.Kind kind, boolean small) {
-        QueueKey(Charge charge, long more) {
-            this(charge.account, charge.kind, charge.bytes() + more <= MemoryBudget.SMALL_BYTES);
-        }
+    private record Wait(Share share, long bytes, Runnable granted) {}
+
+    private static final class RoundRobin {
+        /** No queue is empty. The connection that has the turn is first. */
+        final Map<Account, Map<Charge, Wait>> queues = new LinkedHashMap<>();
+
+        volatile boolean occupied;
     }
 
-    private record Wait(long bytes, Runnable granted) {}
+    private final Map<Share, RoundRobin> classes = new EnumMap<>(Share.class);
+    private final Map<Charge, Wait> waits = new HashMap<>();
 
-    /** None is empty. The one that was served last is last. */
-    private final Map<QueueKey, Map<Charge, Wait>> queues = new LinkedHashMap<>();
-
-    private final Map<Charge, QueueKey> keys = new HashMap<>();
+    Waiters() {
+        Share.ALL.forEach(share -> classes.put(share, new RoundRobin()));
+    }
 
     boolean isEmpty() {
-        return keys.isEmpty();
+        return waits.isEmpty();
     }
 
     int size() {
-        return keys.size();
+        return waits.size();
     }
 
     boolean contains(Charge charge) {
-        return keys.containsKey(charge);
+        return waits.containsKey(charge);
     }
 
-    /** Whether the charge would be the first of its queue. */
-    boolean wouldBeFirst(Charge charge, long more) {
-        return !queues.containsKey(new QueueKey(charge, more));
+    /** Whether a charge of this class waits. Any thread. */
+    boolean hasAny(Share share) {
+        return of(share).occupied;
     }
 
-    void add(Charge charge, long more, Runnable granted) {
-        QueueKey key = new QueueKey(charge, more);
-        keys.put(charge, key);
-        queues.computeIfAbsent(key, absent -> new LinkedHashMap<>()).put(charge, new Wait(more, granted));
+    /** Whether a new charge of this connection would take no other charge's turn. */
+    boolean wouldBeFirst(Account account, Share share) {
+        Map<Account, Map<Charge, Wait>> queues = of(share).queues;
+        if (queues.containsKey(account)) {
+            return false;
+        }
+        for (Map<Charge, Wait> queue : queues.values()) {
+            Map.Entry<Charge, Wait> first = queue.entrySet().iterator().next();
+            if (first.getKey().check(share, first.getValue().bytes()) != Verdict.PASSABLE) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void add(Charge charge, Share share, long more, Runnable granted) {
+        Wait wait = new Wait(share, more, granted);
+        waits.put(charge, wait);
+        RoundRobin round = of(share);
+        round.queues
+                .computeIfAbsent(charge.account, absent -> new LinkedHashMap<>())
+                .put(charge, wait);
+        round.occupied = true;
     }
 
     void remove(Charge charge) {
-        QueueKey key = keys.remove(charge);
-        Map<Charge, Wait> queue = key == null ? null : queues.get(key);
-        if (queue != null && queue.remove(charge) != null && queue.isEmpty()) {
-            queues.remove(key);
+        Wait wait = waits.remove(charge);
+        if (wait != null) {
+            RoundRobin round = of(wait.share());
+            round.queues.computeIfPresent(charge.account, (account, queue) -> {
+                queue.remove(charge);
+                return queue.isEmpty() ? null : queue;
+            });
+            round.occupied = !round.queues.isEmpty();
         }
     }
 
-    /** Grants what fits, one charge of each queue in turn, and collects the tasks to run. Responses go first: they end calls. */
+    /** Grants what fits, one charge of each class in turn, and collects the tasks to run. */
     void grant(List<Runnable> granted) {
-        grant(true, granted);
-        grant(false, granted);
-    }
-
-    private void grant(boolean responses, List<Runnable> granted) {
-        Queue<Map.Entry<QueueKey, Map<Charge, Wait>>> round = new ArrayDeque<>();
-        queues.forEach((key, queue) -> {
-            if ((key.kind == Charge.Kind.RESPONSE) == responses) {
-                round.add(Map.entry(key, queue));
-            }
-        });
-        for (var next = round.poll(); next != null; next = round.poll()) {
-            Map<Charge, Wait> queue = next.getValue();
-            Map.Entry<Charge, Wait> first = queue.entrySet().iterator().next();
-            if (first.getKey().endWaitIfFits(first.getValue().bytes())) {
-                granted.add(first.getValue().granted());
-                remove(first.getKey());
-                if (!queue.isEmpty()) {
-                    queues.remove(next.getKey());
-                    queues.put(next.getKey(), queue);
-                    round.add(next);
+        int before;
+        do {
+            before = granted.size();
+            for (Share share : Share.ALL) {
+                if (hasAny(share)) {
+                    grantNext(share, granted);
                 }
             }
+        } while (granted.size() > before);
+    }
+
+    private void grantNext(Share share, List<Runnable> granted) {
+        Map<Account, Map<Charge, Wait>> queues = of(share).queues;
+        for (Map<Charge, Wait> queue : queues.values()) {
+            Map.Entry<Charge, Wait> first = queue.entrySet().iterator().next();
+            Charge charge = first.getKey();
+            Verdict verdict = charge.endWaitIfFits(share, first.getValue().bytes());
+            if (verdict == Verdict.FITS) {
+                granted.add(first.getValue().granted());
+                queues.remove(charge.account);
+                queues.put(charge.account, queue);
+                remove(charge);
+                return;
+            }
+            if (verdict == Verdict.CLASS_FULL) {
+                return;
+            }
         }
+    }
+
+    private RoundRobin of(Share share) {
+        return Objects.requireNonNull(classes.get(share));
     }
 }

@@ -6,7 +6,7 @@
  * {@code CallContext.memory()}.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package dev.quoin.api.memory;
 

@@ -83,14 +83,13 @@ class MemoryBudgetTest {
         for (int i = 0; i < 3; i++) {
             String name = "r" + i;
             assertThat(requests.get(i).addOrWait(55 * PERCENT, () -> granted.add(name)))
-                    .isEqualTo(i == 2);
+                    .isFalse();
         }
         assertThat(budget.used()).isEqualTo(85 * PERCENT);
-        requests.get(2).close();
-        assertThat(granted).containsExactly("r0");
-        requests.get(0).close();
-        assertThat(granted).containsExactly("r0", "r1");
-        requests.get(1).close();
+        for (int i = 0; i < 3; i++) {
+            assertThat(granted).hasSize(i + 1).endsWith("r" + i);
+            requests.get(i).close();
+        }
         assertThat(budget.used()).isZero();
     }
 
@@ -110,13 +109,26 @@ class MemoryBudgetTest {
     @Test
     void aSmallRequestDoesNotWaitBehindALargeOne() {
         Charge holder = budget.account().open(Kind.REQUEST);
-        holder.add(90 * PERCENT);
+        holder.add(80 * PERCENT);
+        fill(Kind.REQUEST, false, 1 << 10);
         Account connection = budget.account();
         await(connection, "large");
         assertThat(connection.open(Kind.REQUEST).addOrWait(100, () -> granted.add("small")))
                 .isFalse();
         holder.add(-PERCENT);
         assertThat(granted).containsExactly("small");
+    }
+
+    @Test
+    void anOversizedResponseGetsItsTurnAmongLargeOnesThatKeepComing() {
+        List<Charge> large = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            large.add(budget.account().open(Kind.RESPONSE));
+            large.get(i).addOrWait(PERCENT, () -> granted.add("large"));
+        }
+        budget.account().open(Kind.RESPONSE).addOrWait(60 * PERCENT, () -> granted.add("oversized"));
+        large.forEach(Charge::close);
+        assertThat(granted).hasSize(121).startsWith("oversized");
     }
 
     @Test
@@ -160,8 +172,22 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void aReaderIsNotOverdrawnByWorkThatUsesItsOwnShare() {
+        fill(Kind.RESPONSE, false, PERCENT);
+        for (Charge.Work work : List.of(Charge.Work.WRITE, Charge.Work.WATCH)) {
+            Charge other = budget.account().open(Kind.RESPONSE);
+            other.classify(work);
+            assertThat(other.tryAdd(15 * PERCENT)).isTrue();
+        }
+        Charge reader = budget.account().open(Kind.RESPONSE);
+        assertThat(reader.isOverdrawn()).isFalse();
+        reader.add(21 * PERCENT);
+        assertThat(reader.isOverdrawn()).isTrue();
+    }
+
+    @Test
     void memoryIsShortAsSoonAsAChargeWaits() {
-        budget.account().open(Kind.RESPONSE).add(15 * PERCENT);
+        budget.account().open(Kind.RESPONSE).add(25 * PERCENT);
         assertThat(budget.isShort()).isFalse();
         assertThat(budget.account().open(Kind.RESPONSE).addOrWait(70 * PERCENT, () -> {}))
                 .isFalse();

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.api.memory.Charge;
 import dev.quoin.endpoint.connection.TransferLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,6 @@ public record HttpSite(
                 access,
                 limits,
                 date,
-                new SharedArrays(limits.budget().account().open(limits.kind())));
+                new SharedArrays(limits.budget().account().open(limits.kind()).sibling(Charge.Kind.RESPONSE)));
     }
 }

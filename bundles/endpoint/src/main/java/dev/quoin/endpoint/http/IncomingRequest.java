@@ -48,9 +48,9 @@ final class IncomingRequest implements CallScope.Call {
         this.head = head;
         this.limits = site.limits();
         var parsed = Router.parse(site, transport, head);
-        this.memory = new RequestMemory(
-                limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed)),
-                this::granted);
+        Charge own = limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed));
+        own.classify(Router.work(parsed));
+        this.memory = new RequestMemory(own, this::granted);
         this.exchange = new HttpExchange(site, transport, head, memory, this::release);
         this.router = new Router(site, transport, head, parsed, exchange, this::enter);
         this.gate = site.paths().gate();

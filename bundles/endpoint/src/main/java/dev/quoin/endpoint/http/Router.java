@@ -4,6 +4,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ReadinessGate;
@@ -79,6 +80,16 @@ final class Router {
             LOG.debug("an HTTP handler failed", e);
             return false;
         }
+    }
+
+    /** The type of work that a request is admitted as. Its handler may correct that with {@link Charge#classify}. */
+    static Charge.Work work(@Nullable HttpRequest request) {
+        // The JSON gateway takes its reads by POST.
+        boolean reads = request == null
+                || request.method().equals("GET")
+                || request.method().equals("HEAD")
+                || request.path().endsWith("/kv/range");
+        return reads ? Charge.Work.READ : Charge.Work.WRITE;
     }
 
     /** Returns false, after answering, if the request is malformed or its host is not allowed. */

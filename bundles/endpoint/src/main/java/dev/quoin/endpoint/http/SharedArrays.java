@@ -10,6 +10,8 @@ public final class SharedArrays {
 
     SharedArrays(Charge charge) {
         this.charge = charge;
+        // An array stays until the slowest of its readers has it.
+        charge.classify(Charge.Work.SLOW_WATCH);
     }
 
     synchronized void hold(byte[] array) {

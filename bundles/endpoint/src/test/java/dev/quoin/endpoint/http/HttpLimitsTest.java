@@ -10,6 +10,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
+import dev.quoin.endpoint.FullBudget;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -136,6 +137,8 @@ final class HttpLimitsTest {
     @Test
     void unreadResponsesHaveABudgetThatSparesSmallOnes() {
         Client greedy = new Client().send(get(7 * MIB));
+        // An oversized response leaves the share of large ones free, so another client has to fill that.
+        new Client().send(get(MIB));
         assertThat(new Client().send(get(MIB)).readAll()).startsWith("HTTP/1.1 429 ");
         assertThat(new Client().send(get(100)).readAll()).startsWith("HTTP/1.1 200 ");
         assertThat(greedy.pass(6).open()).isFalse();
@@ -182,9 +185,8 @@ final class HttpLimitsTest {
                 new CallScope(),
                 List.of("/own"),
                 Set.of("client"));
-        try (Charge others = budget.account().open(Charge.Kind.REQUEST)) {
-            others.add(11 * MIB);
-            others.child(Charge.Kind.WAITING).add(10 * MIB);
+        try (FullBudget others = new FullBudget(budget)) {
+            others.leaveNoRoomToWait();
             assertThat(new Client().send("PUT /own HTTP/1.1\r\n\r\n").readAll())
                     .startsWith("HTTP/1.1 503 ")
                     .endsWith("own: etcdserver: too many requests");
@@ -198,8 +200,7 @@ final class HttpLimitsTest {
     void requestsWaitForMemoryWithoutATimeLimit() {
         String chunk = "8000\r\n" + "x".repeat(0x8000) + "\r\n";
         String chunked = put(0).replace("Content-Length: 0", "Transfer-Encoding: chunked") + chunk;
-        Charge others = budget.account().open(Charge.Kind.REQUEST);
-        others.add(11 * MIB);
+        FullBudget others = new FullBudget(budget);
         List<Client> waiting =
                 List.of(new Client().send(get(1)), new Client().send(put(MIB) + "x"), new Client().send(chunked));
         assertThat(waiting)
@@ -216,6 +217,7 @@ final class HttpLimitsTest {
     @Test
     void pipelinedRequestsDoNotHoldTheMemoryThatTheRequestBeforeThemWaitsFor() {
         Charge others = budget.account().open(Charge.Kind.REQUEST);
+        others.classify(Charge.Work.WRITE);
         others.add(7 * MIB);
         String request = put(20_000) + "x".repeat(20_000);
         for (int i = 0; i < 40; i++) {
@@ -236,9 +238,22 @@ final class HttpLimitsTest {
     void aWriteWhoseResponseIsDroppedIsNotAnsweredAsRefused() {
         Client client = new Client().send("PUT /poll HTTP/1.1\r\n\r\n");
         try (Charge others = budget.account().open(Charge.Kind.RESPONSE)) {
-            others.add(11 * MIB);
+            others.classify(Charge.Work.WRITE);
+            others.add(10 * MIB);
+            others.child(Charge.Kind.RESPONSE).add(MIB);
             polls.remove().respond(200, Map.of(), new byte[MIB]);
             assertThat(client.readAll()).startsWith("HTTP/1.1 500 ").contains("a write may have taken effect");
+        }
+    }
+
+    @Test
+    void aWriteAndItsResponseAreServedWhileReadsHoldTheWholeBudget() {
+        try (Charge others = budget.account().open(Charge.Kind.RESPONSE)) {
+            others.add(11 * MIB);
+            Client client =
+                    new Client().send("PUT /poll HTTP/1.1\r\nContent-Length: 50000\r\n\r\n" + "x".repeat(50_000));
+            polls.remove().respond(200, Map.of(), new byte[MIB]);
+            assertThat(client.readAll()).startsWith("HTTP/1.1 200 ");
         }
     }
 
@@ -247,6 +262,7 @@ final class HttpLimitsTest {
         Client client =
                 new Client().send("PUT /poll HTTP/1.1\r\nContent-Length: " + MIB + "\r\n\r\n" + "x".repeat(MIB));
         try (Charge others = budget.account().open(Charge.Kind.REQUEST)) {
+            others.classify(Charge.Work.WRITE);
             others.add(7 * MIB);
             polls.remove().respond(200, Map.of(), new byte[2 * MIB]);
             assertThat(client.readAll()).startsWith("HTTP/1.1 200 ");

@@ -25,18 +25,20 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     private boolean watching;
     private boolean progressed;
 
-    private Pipe(Channel peer, Charge pair) {
-        this.unsent = pair.sibling(Charge.Kind.REQUEST);
+    private Pipe(Channel peer, Charge pair, Charge.Work work) {
+        this.unsent = pair.budget().account().open(Charge.Kind.REQUEST);
+        unsent.classify(work);
         this.peer = (SocketChannel) peer;
     }
 
+    /** {@code first} is the client. What it sends has a share apart from the responses that clients leave unread. */
     static void join(Channel first, Channel second, Charge pair) {
         if (!first.isOpen()) {
             var unused = second.close();
             return;
         }
-        first.pipeline().addLast(new Pipe(second, pair));
-        second.pipeline().addLast(new Pipe(first, pair));
+        first.pipeline().addLast(new Pipe(second, pair, Charge.Work.WRITE));
+        second.pipeline().addLast(new Pipe(first, pair, Charge.Work.READ));
         for (Channel side : List.of(first, second)) {
             side.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             side.config().setAutoRead(true);

@@ -69,6 +69,10 @@ final class ReverseProxy implements HttpHandler {
     private void forward(HttpRequest request, HttpResponder responder, List<MemberUrl> available) {
         meters.received(request.method());
         Charge memory = responder.memory().child(Forwarding.waits(request) ? Charge.Kind.LASTING : Charge.Kind.REQUEST);
+        if (Forwarding.waits(request)) {
+            // Events are charged only while the client has not read them.
+            memory.classify(Charge.Work.SLOW_WATCH);
+        }
         if (available.isEmpty()) {
             meters.dropped(request.method(), "zero_endpoints");
             Forwarding.error(responder, 503, "zero endpoints currently available");

@@ -232,7 +232,8 @@ final class ReverseProxyTest {
         answer.writable = true;
         answer.memory = new MemoryBudget(1_000_000).account().open(Charge.Kind.REQUEST);
         Charge others = answer.memory.budget().account().open(Charge.Kind.RESPONSE);
-        others.add(800_000);
+        others.add(700_000);
+        others.child(Charge.Kind.RESPONSE).add(100_000);
         byte[] response = ("HTTP/1.1 200 OK\r\nContent-Length: 32769\r\n\r\n" + "x".repeat(32_769)).getBytes(UTF_8);
         send("GET", 0);
         try (Socket member = first.accept()) {

@@ -47,6 +47,8 @@ final class Waiters implements AutoCloseable {
     void add(Exchange exchange, KeyStore store, Request request, LongConsumer headers)
             throws V2Exception, MemberException, HttpError {
         exchange.reserve(Charge.Kind.LASTING, WAITER_BYTES + 4L * request.getSerializedSize());
+        // Events are charged only while the client has not read them.
+        exchange.responder().memory().classify(Charge.Work.SLOW_WATCH);
         Waiter waiter = new Waiter(exchange, request.getStream(), headers);
         waiter.registered(store.watch(request, waiter));
         exchange.responder().onDisconnect(waiter::ended);

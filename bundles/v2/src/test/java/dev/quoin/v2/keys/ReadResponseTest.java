@@ -64,7 +64,9 @@ class ReadResponseTest {
     void onlyALargeOneIsPutOffWhileOtherResponsesHoldTheMemory(String character, int count, int status) {
         V2Node node = new V2Node("/1/k", character.repeat(count), false, 0, 0, List.of(), 1, 1);
         MemoryBudget budget = new MemoryBudget(LARGE);
-        budget.account().open(Charge.Kind.RESPONSE).add(LARGE / 5 * 4);
+        for (int i = 0; i < 8; i++) {
+            budget.account().open(Charge.Kind.RESPONSE).add(LARGE / 10);
+        }
 
         assertThat(respond(new V2Event("get", node, null, false, 1), budget).status)
                 .isEqualTo(status);

@@ -52,7 +52,8 @@ class ChargedReplyTest {
 
     @Test
     void aWriteIsNeitherRepeatedNorRefused() {
-        others.add(100 * MIB);
+        others.add(90 * MIB);
+        others.child(Charge.Kind.RESPONSE).add(10 * MIB);
         assertThatThrownBy(read(MIB, true)::join).hasMessageContaining("the write was applied");
         assertThat(memory.lacking()).isFalse();
     }

@@ -3,6 +3,7 @@ package dev.quoin.v3.gateway;
 import com.google.protobuf.Message;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.api.memory.CallTypes;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.v3.gateway.Routes.Route;
@@ -61,6 +62,9 @@ final class GatewayCall extends ClientCall.Listener<Message> implements HttpUplo
         this.metadata = metadata;
         this.output = output;
         Route route = context.route();
+        Charge.Work work = CallTypes.of(route.method().getFullMethodName());
+        // The member admits a watch's events. What is charged here is only the text that the client has not read.
+        context.memory().classify(work == Charge.Work.WATCH ? Charge.Work.SLOW_WATCH : work);
         memory = new RequestMemory(context.memory(), !route.streamsRequests());
         decoder = new RequestDecoder(route.request(), context.version().dialect(), context.messageBytesMax(), memory);
         responses = new ResponseFlow(
@@ -117,6 +121,7 @@ final class GatewayCall extends ClientCall.Listener<Message> implements HttpUplo
             }
             if (last != null) {
                 unsent.add(last);
+                CallTypes.reclassify(context.memory(), last);
             }
             // Only the member keeps it.
             if (request != null) {

@@ -58,9 +58,13 @@ final class PendingBatches {
     private boolean announced;
     private boolean closed;
 
+    synchronized boolean isFull() {
+        return queue.size() >= BATCHES_MAX || bytes >= BYTES_MAX;
+    }
+
     /** Takes a batch, or refuses it. */
     synchronized boolean offer(long watchId, WatchEvents batch) {
-        if (queue.size() >= BATCHES_MAX || bytes >= BYTES_MAX) {
+        if (isFull()) {
             refused = true;
             return false;
         }

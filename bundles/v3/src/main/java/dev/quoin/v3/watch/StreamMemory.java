@@ -1,7 +1,7 @@
 package dev.quoin.v3.watch;
 
 import dev.quoin.api.memory.Charge;
-import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.memory.EventMemory;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.calls.Refusals;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -10,28 +10,36 @@ import org.jspecify.annotations.Nullable;
 
 /** What one watch stream holds of the memory budget: its watchers, and the events that the endpoint does not have yet. */
 final class StreamMemory {
-    /** Waiting bytes that a stream may have while the budget has no room, so that small events keep flowing. */
-    private static final long SMALL_BYTES_MAX = 4 << 10;
-
     /** A watcher in the stream and in the store's index. Its keys come on top. */
     private static final int WATCHER_BYTES = 400;
 
     /** The JSON gateway makes text of this much of a response at a time, which takes four times as much. */
     private static final long PRINTED_BYTES_MAX = 2 << 20;
 
-    private final boolean inProcess;
     private final EventLoop loop;
     private final PendingBatches pending;
-    private final Charge events;
+    private final EventMemory events;
     private final Charge watchers;
-    private volatile long unwritten;
 
     StreamMemory(Charge call, EventLoop loop, PendingBatches pending, boolean inProcess) {
-        this.inProcess = inProcess;
         this.loop = loop;
         this.pending = pending;
-        this.events = call.child(Charge.Kind.RESPONSE);
+        this.events = new EventMemory(
+                call, inProcess ? StreamMemory::inProcessCost : bytes -> bytes, this::after, System::nanoTime);
         this.watchers = call.child(Charge.Kind.LASTING);
+    }
+
+    /** A caller in this process gets a copy of its own. */
+    private static long inProcessCost(long bytes) {
+        return 2 * bytes + 4 * Math.min(bytes, PRINTED_BYTES_MAX);
+    }
+
+    private void after(long millis, Runnable task) {
+        if (millis == 0) {
+            loop.later(task);
+        } else {
+            loop.after(millis, task);
+        }
     }
 
     static int watcherBytes(WatchCreateRequest request) {
@@ -48,36 +56,22 @@ final class StreamMemory {
         watchers.add(-bytes);
     }
 
-    /** Whether the stream may take another batch. Any thread. */
-    boolean admits(WatchEvents batch) {
-        return events.hasRoom() || pending.bytes() + unwritten + PendingBatches.size(batch) <= SMALL_BYTES_MAX;
-    }
-
-    /** Charges the bytes that are queued now. A stream that keeps up with small batches holds nothing. Any thread. */
-    synchronized void count() {
-        long bytes = pending.bytes() + unwritten;
-        // A caller in this process gets a copy of its own.
-        long held = inProcess ? 2 * bytes + 4 * Math.min(bytes, PRINTED_BYTES_MAX) : bytes;
-        long counted = bytes <= SMALL_BYTES_MAX ? 0 : held;
-        if (counted != events.bytes()) {
-            events.set(counted);
-        }
+    /** Charges a batch and queues it, or returns false. A flush must follow either way. Any thread. */
+    synchronized boolean offer(long watchId, WatchEvents batch) {
+        boolean current =
+                !batch.events().isEmpty() && batch.events().get(0).getKv().getModRevision() >= batch.revision();
+        return !pending.isFull() && events.tryAdd(PendingBatches.size(batch), current) && pending.offer(watchId, batch);
     }
 
     /** The stream has written what it could, and holds so many bytes beside its pending batches. On the loop. */
-    void flushed(long unwrittenBytes) {
-        unwritten = unwrittenBytes;
-        count();
+    synchronized void flushed(long unwrittenBytes, boolean ready) {
+        events.flushed(pending.bytes() + unwrittenBytes, ready);
     }
 
-    /** Runs a task on the loop when there is room for more batches. */
+    /** Runs a task on the loop when there is room for the batch that was refused. */
     void whenRoom(Runnable task) {
-        Runnable resume = () -> loop.later(() -> {
-            count();
-            task.run();
-        });
-        if (events.addOrWait(MemoryBudget.SMALL_BYTES + 1, resume)) {
-            resume.run();
+        if (events.reserveOrWait(task)) {
+            loop.later(task);
         }
     }
 

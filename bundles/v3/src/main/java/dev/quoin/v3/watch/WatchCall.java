@@ -106,10 +106,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public boolean offer(long watchId, WatchEvents events) {
-        boolean taken = memory.admits(events) && pending.offer(watchId, events);
-        if (taken) {
-            memory.count();
-        } else {
+        boolean taken = memory.offer(watchId, events);
+        if (!taken) {
             pending.refuse();
         }
         announce();
@@ -311,7 +309,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             drained = outbox.write();
             shared.meters.sent(batch.eventCount(), System.nanoTime() - began);
         }
-        memory.flushed(outbox.heldBytes());
+        memory.flushed(outbox.heldBytes(), drained);
         if (drained) {
             if (pending.takeResume()) {
                 memory.whenRoom(this::resume);

@@ -1,10 +1,9 @@
 package dev.quoin.proxy.grpc.call;
 
+import dev.quoin.api.memory.CallTypes;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
-import dev.quoin.rpc.etcdserverpb.RequestOp;
-import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.MethodDescriptor;
@@ -12,7 +11,6 @@ import io.grpc.Status;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
  * Lets a read wait whose response has found no memory. The size of a response is known only at its end, so the read waits for twice
@@ -22,14 +20,8 @@ public record RepeatedReads(Backend next, MemoryBudget budget, Executor loop) im
 
     @Override
     public <Q, R> CompletableFuture<R> call(Caller caller, MethodDescriptor<Q, R> method, Q request) {
-        boolean reads = request instanceof RangeRequest || (request instanceof TxnRequest txn && onlyReads(txn));
+        boolean reads = request instanceof RangeRequest || CallTypes.isReadOnlyTxn(request);
         return reads ? attempt(caller, method, request, open(caller)) : next.call(caller, method, request);
-    }
-
-    private static boolean onlyReads(TxnRequest txn) {
-        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .allMatch((RequestOp op) ->
-                        op.hasRequestRange() || (op.hasRequestTxn() && onlyReads(op.getRequestTxn())));
     }
 
     private Charge open(Caller caller) {

@@ -28,6 +28,11 @@ final class Batch {
         lastRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
     }
 
+    /** Whether all events are of the revision that the member had reached when it sent them. */
+    boolean isCurrent() {
+        return firstRevision >= response.getHeader().getRevision();
+    }
+
     int bytes() {
         return response.getSerializedSize();
     }

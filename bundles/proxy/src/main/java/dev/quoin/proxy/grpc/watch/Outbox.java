@@ -1,7 +1,6 @@
 package dev.quoin.proxy.grpc.watch;
 
-import dev.quoin.api.memory.Charge;
-import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.memory.EventMemory;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import io.grpc.ServerCall;
 import java.util.ArrayDeque;
@@ -11,22 +10,19 @@ import java.util.Deque;
 final class Outbox {
     private static final long STREAM_BYTES_MAX = 4 << 20;
 
-    /** What a stream may queue while the budget has no room, so that small events keep flowing. */
-    private static final long SMALL_BYTES_MAX = 4 << 10;
-
     private static final int FRAME_BYTES = 48;
 
     private record Queued(Frame frame, int bytes) {}
 
     private final ServerCall<WatchRequest, Frame> call;
-    private final Charge memory;
+    private final EventMemory memory;
     private final Deque<Queued> queue = new ArrayDeque<>();
     private long bytes;
 
     /** The last frame that was sent. The endpoint charges it only when its own thread gets to it. */
     private long sent;
 
-    Outbox(ServerCall<WatchRequest, Frame> call, Charge memory) {
+    Outbox(ServerCall<WatchRequest, Frame> call, EventMemory memory) {
         this.call = call;
         this.memory = memory;
     }
@@ -35,21 +31,19 @@ final class Outbox {
         return queue.isEmpty();
     }
 
-    /** Whether responses of about so many bytes may be added. */
-    boolean accepts(long more) {
-        return bytes < STREAM_BYTES_MAX && (bytes + more <= SMALL_BYTES_MAX || memory.hasRoom());
+    /** Whether a progress notification may be added. */
+    boolean admitProgress() {
+        return bytes < STREAM_BYTES_MAX && memory.tryAdd(FRAME_BYTES, false);
     }
 
-    /** Returns true if the budget has room now. Otherwise runs a task, on any thread, when it has. */
-    boolean hasRoomOrWait(Runnable task) {
-        if (memory.hasRoom()) {
-            return true;
-        }
-        boolean room = memory.addOrWait(MemoryBudget.SMALL_BYTES + 1, task);
-        if (room) {
-            count();
-        }
-        return room;
+    /** Charges a batch whose responses are about to be added. {@link #flush} corrects the charge to what they take. */
+    boolean admit(Batch batch) {
+        return bytes < STREAM_BYTES_MAX && memory.tryAdd(batch.bytes(), batch.isCurrent());
+    }
+
+    /** As {@link EventMemory#reserveOrWait}. */
+    boolean reserveOrWait(Runnable resume) {
+        return memory.reserveOrWait(resume);
     }
 
     @SuppressWarnings("ReferenceEquality") // Only the same instance shares its memory.
@@ -71,18 +65,12 @@ final class Outbox {
             bytes -= next.bytes();
             call.sendMessage(next.frame());
         }
-        count();
+        memory.flushed(bytes + sent, queue.isEmpty() && call.isReady());
     }
 
     void close() {
         queue.clear();
         bytes = 0;
         memory.close();
-    }
-
-    private void count() {
-        if (memory.bytes() != bytes + sent) {
-            memory.set(bytes + sent);
-        }
     }
 }

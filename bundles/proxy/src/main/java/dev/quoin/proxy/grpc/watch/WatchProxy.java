@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** Serves {@code Watch}. */
 public final class WatchProxy {
@@ -45,6 +46,13 @@ public final class WatchProxy {
         feeds = new Feeds(onLoop, loop, meters);
         leader = new LeaderMonitor(onLoop.channel(), loop);
         fragmentBytes = (long) requestBytesMax + FRAGMENT_OVERHEAD_BYTES;
+    }
+
+    /** As {@link #execute}, after a delay. */
+    void after(long millis, Runnable task) {
+        if (!loop.isShutdown()) {
+            var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Runs a task on the loop, unless the proxy has stopped. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.EventMemory;
 import dev.quoin.client.Keys;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Futures;
@@ -54,7 +55,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         this.proxy = proxy;
         this.call = call;
         this.caller = caller;
-        outbox = new Outbox(call, CallContext.memory().child(Charge.Kind.RESPONSE));
+        outbox =
+                new Outbox(call, new EventMemory(CallContext.memory(), bytes -> bytes, proxy::after, System::nanoTime));
         memory = CallContext.memory().child(Charge.Kind.LASTING);
     }
 
@@ -99,7 +101,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (closed || !outbox.isEmpty()) {
             return;
         }
-        if (!paused.isEmpty() && outbox.hasRoomOrWait(() -> proxy.execute(this::resume))) {
+        if (!paused.isEmpty() && call.isReady() && outbox.reserveOrWait(this::resume)) {
             List<Watcher> resumed = paused.stream()
                     .sorted(Comparator.comparingLong(watcher -> watcher.next))
                     .toList();
@@ -258,7 +260,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (closed || batch.lastRevision < watcher.next) {
             return;
         }
-        if (!outbox.accepts(batch.bytes())) {
+        if (!outbox.admit(batch)) {
             watcher.next = Math.max(watcher.next, batch.firstRevision);
             proxy.feeds.detach(watcher);
             paused.add(watcher);
@@ -271,6 +273,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         for (ByteString body : batch.bodies(watcher.view, Math.max(watcher.next, watcher.firstSent))) {
             outbox.add(new Frame(body, watcher.id));
         }
+        // The watcher's filters may have left nothing of what was charged.
+        outbox.flush();
         watcher.next = batch.lastRevision + 1;
         newestEvent = Math.max(newestEvent, batch.lastRevision);
     }
@@ -290,7 +294,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     }
 
     void progress(Watcher watcher, WatchResponse response) {
-        if (closed || !outbox.accepts(0)) {
+        if (closed || !outbox.admitProgress()) {
             return;
         }
         if (response.getWatchId() != Feed.ALL_WATCHES) {

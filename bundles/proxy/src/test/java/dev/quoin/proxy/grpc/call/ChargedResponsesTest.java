@@ -35,10 +35,10 @@ class ChargedResponsesTest {
 
     @Test
     void aRangeWaitsForRoomAndIsThenReadAgain() {
-        others.add(LIMIT * 4 / 5);
+        fillWithReads();
         CompletableFuture<?> range = range();
         assertThat(range).isNotDone();
-        assertThat(budget.used()).isEqualTo(others.bytes());
+        assertThat(budget.used()).isEqualTo(LIMIT / 10 * 8);
         others.close();
         assertThat(range).isCompleted();
         assertThat(cluster.calls).isEqualTo(2);
@@ -47,7 +47,7 @@ class ChargedResponsesTest {
 
     @Test
     void aTransactionThatOnlyReadsWaitsUntilItsClientLeaves() {
-        others.add(LIMIT * 4 / 5);
+        fillWithReads();
         Context.CancellableContext client = Context.ROOT.withCancellation();
         CompletableFuture<?> txn =
                 backend.call(Caller.PROXY.within(client), KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance());
@@ -88,6 +88,12 @@ class ChargedResponsesTest {
                 .endsWith("a write may have taken effect")
                 .doesNotContain("too many");
         assertThat(cluster.calls).isOne();
+    }
+
+    private void fillWithReads() {
+        for (int i = 0; i < 8; i++) {
+            others.child(Charge.Kind.RESPONSE).add(LIMIT / 10);
+        }
     }
 
     private CompletableFuture<?> range() {
