@@ -3,6 +3,7 @@ package dev.quoin.mvcc;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.mvcc.work.Workers;
 import dev.quoin.mvcc.work.Workers.Worker;
+import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +47,9 @@ final class CompactionQueue implements AutoCloseable {
 
     /** Records read for hashes; the worker's own. */
     private long read;
+
+    /** Whether the last compaction failed. Other members have deleted the records that it left, so their next hash differs. */
+    private boolean lastFailed;
 
     /**
      * Hashes the records up to a revision, given the compaction before it; calls {@code afterEach} after each record that it
@@ -122,18 +126,17 @@ final class CompactionQueue implements AutoCloseable {
         }
         held = null;
         try {
-            Hashing maker = next.hashed ? hashing : null;
-            int hash = maker == null ? 0 : maker.hash(next.revision, next.before, this::hasRead);
+            OptionalInt hash = hash(next);
             if (compactor.compact(next.revision, () -> stopping, this::pause)) {
-                if (maker != null) {
-                    hashes.add(hash, next.before, next.revision);
-                }
+                hash.ifPresent(value -> hashes.add(value, next.before, next.revision));
+                lastFailed = false;
                 ended();
                 next.done.complete(null);
             } else {
                 next.done.cancel(false);
             }
-        } catch (BackendException | RuntimeException | LinkageError e) {
+        } catch (BackendException | RuntimeException | Error e) {
+            lastFailed = true;
             if (stopping) {
                 next.done.cancel(false);
             } else {
@@ -144,6 +147,22 @@ final class CompactionQueue implements AutoCloseable {
             ended();
         }
         return true;
+    }
+
+    /** Empty if no hash is wanted or a record cannot be read. The compaction goes on, and may delete that very record. */
+    private OptionalInt hash(Compaction next) throws BackendException {
+        if (hashing == null || !next.hashed || lastFailed) {
+            return OptionalInt.empty();
+        }
+        try {
+            return OptionalInt.of(hashing.hash(next.revision, next.before, this::hasRead));
+        } catch (BackendException | RuntimeException e) {
+            if (stopping) {
+                throw e;
+            }
+            LOGGER.warn("failed to hash the compaction at revision {}; compacting without a hash", next.revision, e);
+            return OptionalInt.empty();
+        }
     }
 
     private void hasRead() {

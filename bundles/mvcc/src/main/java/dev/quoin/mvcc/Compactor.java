@@ -40,6 +40,9 @@ final class Compactor {
     private final MvccMeters meters;
     private final Clock clock;
 
+    /** Records that the index has forgotten and the store may still hold. After a failure, the next compaction deletes them. */
+    private List<RevisionKey> forgotten = new ArrayList<>();
+
     Compactor(StateStore store, KeyIndex index, MvccOptions options, MvccMeters meters, Clock clock) {
         this.store = store;
         this.index = index;
@@ -63,7 +66,7 @@ final class Compactor {
         byte[] from = new byte[0];
         while (from != null) {
             long passBegun = clock.nanos();
-            List<RevisionKey> forgotten = new ArrayList<>();
+
             while (from != null && forgotten.size() < FORGOTTEN_MAX) {
                 from = index.compact(
                         from,
@@ -77,6 +80,7 @@ final class Compactor {
                 return false;
             }
             deleted += forgotten.size();
+            forgotten = new ArrayList<>();
         }
         finished(revision, deleted, begun);
         return true;

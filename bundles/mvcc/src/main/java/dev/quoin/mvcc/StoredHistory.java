@@ -51,6 +51,11 @@ final class StoredHistory implements History {
     }
 
     @Override
+    public boolean failed() {
+        return store.failure() != null;
+    }
+
+    @Override
     public long read(long fromRevision, long toRevision, EventBatch eventBatch) throws BackendException {
         long main = fromRevision;
         while (main <= toRevision && !eventBatch.full()) {
@@ -137,7 +142,7 @@ final class StoredHistory implements History {
         try {
             return values.read(found.main(), found.sub());
         } catch (BackendException e) {
-            // The event itself is good; the store's failure ends the member by other ways.
+            // As in etcd, the event is sent without its previous value.
             LOGGER.warn("cannot read the value before revision {}", modRevision, e);
             return null;
         }

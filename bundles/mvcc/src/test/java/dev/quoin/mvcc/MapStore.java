@@ -17,6 +17,12 @@ import java.util.function.LongConsumer;
 final class MapStore implements StateStore {
     final AtomicInteger gets = new AtomicInteger();
 
+    /** How many more scans fail when they reach {@link #damagedRevision}. */
+    final AtomicInteger failingReads = new AtomicInteger();
+
+    volatile long damagedRevision;
+    volatile BackendException failure;
+
     /** Its own monitor guards it. */
     private final Pairs pairs;
 
@@ -109,7 +115,9 @@ final class MapStore implements StateStore {
     @Override
     public BackendSnapshot pin() {
         synchronized (pairs) {
-            return pairs.copy();
+            return failingReads.get() > 0
+                    ? new DamagedSnapshot(pairs.copy(), damagedRevision, failingReads)
+                    : pairs.copy();
         }
     }
 
@@ -141,7 +149,7 @@ final class MapStore implements StateStore {
 
     @Override
     public BackendException failure() {
-        return null;
+        return failure;
     }
 
     @Override

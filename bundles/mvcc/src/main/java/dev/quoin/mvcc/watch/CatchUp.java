@@ -4,6 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.mvcc.work.Workers;
 import dev.quoin.mvcc.work.Workers.Worker;
+import dev.quoin.rpc.mvccpb.Event;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * <p>Reading and choosing happen without the hub's lock; only handing over holds it, for a bounded number of watchers at a
  * time. A watcher that ends a few revisions behind takes its last step under the lock, from what is in memory: so it
  * arrives even while revisions are published all the time.
+ *
+ * <p>A read that fails is repeated for fewer revisions. If a single revision cannot be read twice in a row, only the watchers
+ * that need that revision next are canceled.
  */
 final class CatchUp {
 
@@ -49,7 +53,8 @@ final class CatchUp {
     /** Null until it is started. */
     private @Nullable Worker worker;
 
-    private boolean failed;
+    /** The revision whose failure was logged last, so that clients that keep asking for it do not flood the log. */
+    private long loggedRevision;
 
     /** Tests lower it. */
     long revisionBytesMax = REVISION_BYTES_MAX;
@@ -91,16 +96,10 @@ final class CatchUp {
     }
 
     private boolean step() {
-        if (failed || !hasWork()) {
+        if (!hasWork()) {
             return false;
         }
-        try {
-            round();
-        } catch (BackendException | RuntimeException e) {
-            // Such a store ends the member; going on would only repeat the failure.
-            LOGGER.error("cannot read the history for watchers that are behind; they will see no more events", e);
-            failed = true;
-        }
+        round();
         return true;
     }
 
@@ -114,7 +113,7 @@ final class CatchUp {
     }
 
     /** One round; false where no watcher waits. */
-    boolean round() throws BackendException {
+    boolean round() {
         List<Watcher> taken;
         EventRun run;
         long from;
@@ -132,9 +131,16 @@ final class CatchUp {
         } finally {
             hub.unlock();
         }
-        if (run == null) {
-            run = read(from, target);
+        try {
+            serve(taken, run == null ? read(from, target) : run, target);
+        } catch (BackendException | RuntimeException | Error e) {
+            roundFailed(taken, from, e);
         }
+        return true;
+    }
+
+    private void serve(List<Watcher> taken, EventRun run, long target) throws BackendException {
+        long from = run.from();
         Selections selections = new Selections(run, target);
         List<Watcher> stuck = new ArrayList<>();
         List<Watcher> chunk = new ArrayList<>();
@@ -159,19 +165,77 @@ final class CatchUp {
         while (!stuck.isEmpty()) {
             stuck = serveLarge(stuck, from, target);
         }
-        return true;
     }
 
+    /**
+     * Cancels the watchers that need {@code revision} next, and returns the others to the queue. They are canceled as compacted,
+     * because that is the error after which every etcd client lists its keys again; after others it asks for the same revision.
+     */
+    private void roundFailed(List<Watcher> taken, long revision, Throwable failure) {
+        boolean storeFailed = history.failed();
+        if (!storeFailed && revision != loggedRevision) {
+            loggedRevision = revision;
+            LOGGER.atError()
+                    .addKeyValue("revision", revision)
+                    .setCause(failure)
+                    .log("failed to read a revision; its watchers are canceled as compacted. Check the disk");
+        }
+        hub.lock();
+        try {
+            for (Watcher watcher : taken) {
+                if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
+                    continue;
+                }
+                if (storeFailed) {
+                    // The member is about to stop, and the client then resumes at another member without losing events.
+                    hub.move(watcher, Watcher.State.STALLED);
+                } else if (watcher.next == revision) {
+                    hub.endAsCompacted(watcher, revision + 1);
+                } else {
+                    putBack(watcher);
+                }
+            }
+        } finally {
+            hub.unlock();
+        }
+    }
+
+    /** Reads as many revisions as fit a batch and can be read. Throws only if {@code from} itself cannot be read. */
     private EventRun read(long from, long target) throws BackendException {
-        EventBatch eventBatch = new EventBatch(EVENTS_MAX, BYTES_MAX);
-        long upTo = history.read(from, target, eventBatch);
-        return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
+        long to = target;
+        boolean repeated = false;
+        while (true) {
+            EventBatch eventBatch = new EventBatch(EVENTS_MAX, BYTES_MAX);
+            try {
+                long upTo = history.read(from, to, eventBatch);
+                return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
+            } catch (BackendException | RuntimeException e) {
+                if (repeated && to == from) {
+                    throw e;
+                }
+                repeated = true;
+                // The revision of the last event may be incomplete.
+                List<Event> events = eventBatch.events();
+                to = events.isEmpty()
+                        ? from
+                        : Math.max(from, events.get(events.size() - 1).getKv().getModRevision() - 1);
+            }
+        }
+    }
+
+    private List<LargeRevision.Group> readLarge(List<Watcher> watchers, long revision) throws BackendException {
+        try {
+            return new LargeRevision(history, watchers, revisionBytesMax).read(revision);
+        } catch (BackendException | RuntimeException e) {
+            LOGGER.debug("failed to read revision {}; reading it again", revision, e);
+            return new LargeRevision(history, watchers, revisionBytesMax).read(revision);
+        }
     }
 
     /** Serves watchers whose next revision is too large for a batch; returns those that need another pass. */
     private List<Watcher> serveLarge(List<Watcher> watchers, long revision, long target) throws BackendException {
         List<Watcher> putOff = new ArrayList<>();
-        for (LargeRevision.Group group : new LargeRevision(history, watchers, revisionBytesMax).read(revision)) {
+        for (LargeRevision.Group group : readLarge(watchers, revision)) {
             if (group.events == null && !group.tooLarge) {
                 putOff.addAll(group.watchers);
                 continue;

@@ -20,6 +20,9 @@ public interface History {
      */
     long compactRevision();
 
+    /** Whether the whole store has failed permanently, which stops the member. */
+    boolean failed();
+
     /**
      * Adds the events of whole revisions in order until the batch is full or there are no more. A put carries the whole
      * key-value, a deletion the key and its revision.

@@ -58,8 +58,18 @@ public final class ThreadWorkers implements Workers {
             while (awaitWork()) {
                 boolean more = true;
                 while (more && !closed()) {
-                    more = step.getAsBoolean();
+                    more = runStep();
                 }
+            }
+        }
+
+        /** A step that throws is run again at the next wake-up, so that a lasting failure does not become a busy loop. */
+        private boolean runStep() {
+            try {
+                return step.getAsBoolean();
+            } catch (RuntimeException | Error e) {
+                LOG.atError().addKeyValue("worker", name).setCause(e).log("a background task failed");
+                return false;
             }
         }
 

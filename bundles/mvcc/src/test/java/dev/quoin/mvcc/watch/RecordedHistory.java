@@ -81,6 +81,11 @@ final class RecordedHistory implements History {
     }
 
     @Override
+    public boolean failed() {
+        return false;
+    }
+
+    @Override
     public synchronized long read(long fromRevision, long toRevision, EventBatch eventBatch) {
         reads++;
         for (Map.Entry<Long, List<Event>> of :

@@ -40,6 +40,23 @@ class ThreadWorkersTest {
         worker.close();
     }
 
+    @Test
+    void runsAgainAfterAStepHasThrown() throws Exception {
+        try (Worker worker = new ThreadWorkers().worker("failing", () -> {
+            if (steps.incrementAndGet() == 1) {
+                reached.countDown();
+                throw new AssertionError("injected");
+            }
+            ended.countDown();
+            return false;
+        })) {
+            worker.wake();
+            reached.await();
+            worker.wake();
+            assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
     private boolean hang() {
         steps.incrementAndGet();
         reached.countDown();
