@@ -1,11 +1,14 @@
 package dev.quoin.server;
 
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.server.Caller;
 import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.background.AutoCompaction;
 import dev.quoin.server.background.Compactor;
 import dev.quoin.server.background.LeaseExpiry;
+import dev.quoin.server.background.OrphanedAlarms;
 import dev.quoin.server.background.SpaceWatch;
+import dev.quoin.server.background.TaskFailures;
 import dev.quoin.server.background.V2Expiry;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
@@ -21,6 +24,7 @@ final class BackgroundTasks implements AutoCloseable {
     private static final long PURGE_MILLIS = 30_000;
     private static final long KEY_RELOAD_MILLIS = 1_000;
     private static final long VERSION_MILLIS = 4_000;
+    private static final long STORE_CHECK_MILLIS = 1_000;
 
     private final MemberOptions options;
     private final MemberDependencies dependencies;
@@ -29,6 +33,7 @@ final class BackgroundTasks implements AutoCloseable {
     private final RequestPath requests;
     private final Timer ticker;
     private final AutoCompaction autoCompaction;
+    private final TaskFailures failures = new TaskFailures();
 
     BackgroundTasks(
             MemberOptions options,
@@ -53,11 +58,12 @@ final class BackgroundTasks implements AutoCloseable {
     }
 
     void start(MemberEvents events, Integrity integrity, @Nullable HeapLimit heap) {
-        ticker.every(options.raft().heartbeatMillis(), consensus.loop()::tick);
-        ticker.every(SWEEP_MILLIS, requests.proposals::expire);
-        ticker.every(SWEEP_MILLIS, requests.reads::poll);
-        ticker.every(SWEEP_MILLIS, requests.renewalQueue::poll);
-        ticker.every(
+        essential("raft ticks", options.raft().heartbeatMillis(), consensus.loop()::tick);
+        essential("proposal time-outs", SWEEP_MILLIS, requests.proposals::expire);
+        essential("read indexes", SWEEP_MILLIS, requests.reads::poll);
+        essential("lease renewals", SWEEP_MILLIS, requests.renewalQueue::poll);
+        essential(
+                "lease expiry",
                 LeaseExpiry.INTERVAL_MILLIS,
                 new LeaseExpiry(
                         () -> state.keyValues().lessor(),
@@ -67,7 +73,8 @@ final class BackgroundTasks implements AutoCloseable {
                         requests.leaseCheckpoints,
                         () -> requests.guard.revocationEntry(Caller.LOCAL),
                         dependencies.meters()));
-        ticker.every(
+        essential(
+                "v2 expiry",
                 V2Expiry.INTERVAL_MILLIS,
                 new V2Expiry(state::tree, consensus.loop(), requests.proposals, dependencies.clock()));
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
@@ -93,7 +100,33 @@ final class BackgroundTasks implements AutoCloseable {
                 space.run();
             }
         });
+        OrphanedAlarms orphaned =
+                new OrphanedAlarms(state.alarms(), state.membership(), requests.conditions, requests.noSpace);
+        ticker.every(OrphanedAlarms.INTERVAL_MILLIS, () -> {
+            if (events.ready()) {
+                orphaned.run();
+            }
+        });
+        ticker.every(STORE_CHECK_MILLIS, () -> stopIfStoreFailed(events));
         compact(options.compaction());
+    }
+
+    /** Schedules a task without which the member cannot serve correctly: while it keeps failing, so does {@code /readyz}. */
+    private void essential(String name, long millis, Runnable task) {
+        ticker.every(millis, failures.tracked(name, task));
+    }
+
+    /** See {@link TaskFailures#failing}. */
+    String failing() {
+        return failures.failing();
+    }
+
+    /** The next write would stop the member too, but an idle member would stay ready until then. */
+    private void stopIfStoreFailed(MemberEvents events) {
+        BackendException failure = state.store().failure();
+        if (failure != null) {
+            events.fatal("the storage engine has failed", failure);
+        }
     }
 
     /** Applies new settings for automatic compaction. */

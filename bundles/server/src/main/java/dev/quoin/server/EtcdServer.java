@@ -65,7 +65,7 @@ final class EtcdServer implements AutoCloseable {
     private final MemberOptions options;
     private final MemberEvents events;
     private final EntryApplier applier;
-    private final BackgroundTasks background;
+    final BackgroundTasks background;
     private final Disk disk;
     private final MemberEvents.Observer observer;
     private final Quota quota;

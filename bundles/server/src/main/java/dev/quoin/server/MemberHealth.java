@@ -73,6 +73,11 @@ record MemberHealth(EtcdServer member) implements Health {
     }
 
     @Override
+    public String failingTasks() {
+        return member.background.failing();
+    }
+
+    @Override
     public boolean givesReason() {
         return member.level.atLeast(CompatibilityLevel.V3_5);
     }

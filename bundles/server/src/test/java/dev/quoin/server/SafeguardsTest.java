@@ -3,11 +3,17 @@ package dev.quoin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
+import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
+import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
@@ -176,6 +182,50 @@ final class SafeguardsTest {
         } finally {
             hung.stalling.stall(false);
         }
+    }
+
+    @Test
+    void theAlarmOfAFullDiskEndsWhenItsMemberIsRemoved() throws Exception {
+        start(Map.of(), "a", "b");
+        WiredMember staying = WiredMember.leaderOf(members);
+        WiredMember full = members.get(members.get(0) == staying ? 1 : 0);
+        full.stalling.usableBytes(LITTLE_BYTES);
+        Await.until("the alarm", () -> alarmed(staying));
+
+        FutureReply<MemberRemoveResponse> removed = new FutureReply<>();
+        staying.requests()
+                .remove(
+                        Caller.ANONYMOUS,
+                        MemberRemoveRequest.newBuilder().setID(full.id()).build(),
+                        removed);
+        removed.get(60, TimeUnit.SECONDS);
+        members.remove(full);
+        full.close();
+
+        Await.until("no alarm", () -> !alarmed(staying));
+        assertThat(staying.putAndWait("k", "v")).isPositive();
+    }
+
+    @Test
+    void anIdleMemberStopsWhenItsEngineHasFailed() throws Exception {
+        start(Map.of(), "a");
+        WiredMember alone = members.get(0);
+        ((MapStore) alone.member.state.store()).fail(new BackendException("injected"));
+        assertThat(alone.fatal.get(60, TimeUnit.SECONDS)).hasMessage("injected");
+    }
+
+    @Test
+    void aCheckpointFollowsOneThatCouldNotReadTheStore() throws Exception {
+        start(Map.of(), "a");
+        WiredMember alone = members.get(0);
+        alone.putAndWait("k", "v");
+        ((MapStore) alone.member.state.store()).damage(Bucket.KEY, 1);
+        Await.until("a checkpoint", () -> {
+            checkpoint(alone);
+            return files(alone, "snap", ".checkpoint") > 0;
+        });
+        assertThat(files(alone, "snap", ".snap")).isGreaterThan(1);
+        assertThat(alone.fatal).isNotDone();
     }
 
     private static boolean alarmed(WiredMember member) {

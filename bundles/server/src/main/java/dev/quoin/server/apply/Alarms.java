@@ -1,6 +1,7 @@
 package dev.quoin.server.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
@@ -11,7 +12,10 @@ import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +26,18 @@ public final class Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
     private static final byte[] NO_VALUE = {};
 
+    /**
+     * A field that etcd's {@code AlarmRequest} does not have. It marks an alarm as temporary: raised for a full disk or heap, and
+     * to be disarmed without an operator. etcd and release 1.0.0 skip the field.
+     */
+    private static final int TEMPORARY_FIELD = 1000;
+
+    /** The value of a temporary alarm in its bucket, of which etcd and release 1.0.0 read only the keys. */
+    private static final byte[] TEMPORARY_VALUE = {1};
+
     private final BooleanSupplier ignoresNone;
     private volatile List<AlarmMember> raised = List.of();
+    private final Set<AlarmMember> temporary = ConcurrentHashMap.newKeySet();
 
     /** @param ignoresNone whether raising {@code NONE} does nothing now, as in etcd from 3.5 on */
     public Alarms(BooleanSupplier ignoresNone) {
@@ -33,10 +47,15 @@ public final class Alarms {
     /** Reads the alarms that the store holds. */
     public void load(StateStore store) throws IOException {
         List<AlarmMember> found = new ArrayList<>();
+        temporary.clear();
         try (BackendSnapshot snapshot = store.pin();
                 BackendSnapshot.Cursor cursor = snapshot.scan(Bucket.ALARM, NO_VALUE, null)) {
             while (cursor.next()) {
-                found.add(AlarmMember.parseFrom(cursor.key()));
+                AlarmMember alarm = AlarmMember.parseFrom(cursor.key());
+                found.add(alarm);
+                if (Arrays.equals(cursor.value(), TEMPORARY_VALUE)) {
+                    temporary.add(alarm);
+                }
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("the alarm bucket holds a key that is no alarm", e);
@@ -75,6 +94,22 @@ public final class Alarms {
         return false;
     }
 
+    /** Whether this alarm is raised, and was last raised by a request from {@link #asTemporary}. */
+    public boolean temporary(AlarmMember alarm) {
+        return temporary.contains(alarm);
+    }
+
+    /** Marks a request, so that every member knows that its alarm may be disarmed without an operator. */
+    public static AlarmRequest asTemporary(AlarmRequest request) {
+        UnknownFieldSet.Field set =
+                UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+        return request.toBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(TEMPORARY_FIELD, set)
+                        .build())
+                .build();
+    }
+
     /** Lists, raises or disarms alarms; the response has no header yet. */
     AlarmResponse.Builder apply(StoreTxn txn, AlarmRequest request) {
         AlarmResponse.Builder response = AlarmResponse.newBuilder();
@@ -88,11 +123,16 @@ public final class Alarms {
                 if (isNothing(subject)) {
                     break;
                 }
+                boolean marked = request.getUnknownFields().hasField(TEMPORARY_FIELD);
+                boolean markChanged = marked ? temporary.add(subject) : temporary.remove(subject);
+                if (markChanged || !raised.contains(subject)) {
+                    txn.put(Bucket.ALARM, subject.toByteArray(), marked ? TEMPORARY_VALUE : NO_VALUE);
+                }
                 if (!raised.contains(subject)) {
                     List<AlarmMember> more = new ArrayList<>(raised);
                     more.add(subject);
                     raised = List.copyOf(more);
-                    txn.put(Bucket.ALARM, subject.toByteArray(), NO_VALUE);
+
                     log("alarm raised", subject);
                 }
                 response.addAlarms(subject);
@@ -102,6 +142,7 @@ public final class Alarms {
                     List<AlarmMember> less = new ArrayList<>(raised);
                     less.remove(subject);
                     raised = List.copyOf(less);
+                    temporary.remove(subject);
                     txn.delete(Bucket.ALARM, subject.toByteArray());
                     log("alarm disarmed", subject);
                     response.addAlarms(subject);

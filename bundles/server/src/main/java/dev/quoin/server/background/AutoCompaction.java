@@ -43,8 +43,11 @@ public final class AutoCompaction {
 
     private void round(Compactor compactor) {
         if (compactor == current) {
-            compactor.run();
-            ticker.after(compactor.intervalMillis(), () -> round(compactor));
+            try {
+                compactor.run();
+            } finally {
+                ticker.after(compactor.intervalMillis(), () -> round(compactor));
+            }
         }
     }
 }

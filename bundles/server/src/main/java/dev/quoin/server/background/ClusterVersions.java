@@ -7,8 +7,11 @@ import dev.quoin.server.membership.Version;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader's version monitor. It raises the cluster version to the lowest version of all members, lowers it during a
@@ -16,6 +19,8 @@ import java.util.function.BiPredicate;
  * unreachable, except that a new cluster starts at 3.0.0.
  */
 public final class ClusterVersions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterVersions.class);
 
     private final long self;
     private final Membership membership;
@@ -79,9 +84,15 @@ public final class ClusterVersions {
         if (!loop.leading() || !busy.compareAndSet(false, true)) {
             return;
         }
-        versions.all(membership.members(), self, membership.versions().own().version())
-                .whenComplete((all, failure) -> {
-                    if (all == null || !loop.leading() || !step.test(all, () -> busy.set(false))) {
+        CompletableFuture.completedFuture(membership)
+                .thenCompose(known -> versions.all(
+                        known.members(), self, known.versions().own().version()))
+                .thenApply(all -> loop.leading() && step.test(all, () -> busy.set(false)))
+                .whenComplete((proposed, failure) -> {
+                    if (failure != null) {
+                        LOG.atWarn().setCause(failure).log("failed to check the cluster version; will retry");
+                    }
+                    if (failure != null || !proposed) {
                         busy.set(false);
                     }
                 });

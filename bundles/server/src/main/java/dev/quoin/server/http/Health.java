@@ -34,6 +34,9 @@ public interface Health {
     /** The damage that the scrub has found, or the empty string. */
     String damage();
 
+    /** The names of the essential periodic tasks that keep failing, or the empty string. */
+    String failingTasks();
+
     /** Whether {@code /health} has the field {@code reason}, as from level 3.5 on. */
     boolean givesReason();
 }

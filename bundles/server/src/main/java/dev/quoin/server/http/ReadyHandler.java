@@ -26,6 +26,7 @@ public final class ReadyHandler {
     private static final String LOG_DISK = "log_disk";
     private static final String REPLICAS = "replica_hash";
     private static final String STORED = "stored_records";
+    private static final String TASKS = "background_tasks";
     private static final String SERIALIZABLE = "serializable_read";
     private static final String LINEARIZABLE = "linearizable_read";
     private static final String NON_LEARNER = "non_learner";
@@ -149,10 +150,11 @@ public final class ReadyHandler {
                         LOG_DISK,
                         REPLICAS,
                         STORED,
+                        TASKS,
                         SERIALIZABLE,
                         LINEARIZABLE,
                         NON_LEARNER)
-                : List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, SERIALIZABLE, LINEARIZABLE);
+                : List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, TASKS, SERIALIZABLE, LINEARIZABLE);
     }
 
     /** Runs the checks, and gives the listener the error of each that failed, by name. */
@@ -191,6 +193,10 @@ public final class ReadyHandler {
         }
         if (!member.damage().isEmpty() && !member.fence().isEmpty()) {
             errors.put(STORED, member.damage());
+        }
+        String tasks = member.failingTasks();
+        if (!tasks.isEmpty()) {
+            errors.put(TASKS, tasks + "; see the member's log");
         }
         if (member.learner()) {
             errors.put(NON_LEARNER, "not supported for learner");

@@ -32,6 +32,7 @@ public final class Scrub implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
     private static final long FIRST_ROUND_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+    private static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
     private final Stored stored;
     private final RaftLoop loop;
@@ -50,7 +51,11 @@ public final class Scrub implements Runnable {
     private long nextRoundNanos;
     private boolean suspected;
 
+    /** The pause after the last round if it was aborted, else 0. */
+    private long retryNanos;
+
     private volatile String damage = "";
+    private volatile String unreadable = "";
     private volatile boolean wanted;
 
     public record Stored(Supplier<StateStore> store, Supplier<MvccStore> keyValues) {}
@@ -81,9 +86,9 @@ public final class Scrub implements Runnable {
                 () -> damage.isEmpty() ? 0 : 1);
     }
 
-    /** Describes the damage for the operator; empty if none was found. Any thread. */
+    /** Describes the damage, or the error that keeps aborting the rounds; empty if there is neither. Any thread. */
     public String damage() {
-        return damage;
+        return damage.isEmpty() ? unreadable : damage;
     }
 
     /** Starts a new round as soon as the current one ends, for a store that a snapshot has replaced. Any thread. */
@@ -137,16 +142,30 @@ public final class Scrub implements Runnable {
             }
         } catch (CorruptRecordException e) {
             found(String.valueOf(e.getMessage()));
-        } catch (BackendException | RuntimeException e) {
-            // The store was replaced or has failed, which the scrub need not report.
-            LOG.atWarn().setCause(e).log("aborted a scrub round");
-            walk = null;
+        } catch (BackendException | RuntimeException | Error e) {
+            abort(e);
         } finally {
             running.set(false);
         }
     }
 
+    /**
+     * Starts another round after a pause that doubles. An I/O error is not damage and fences no member. The first failure is
+     * only logged, because a snapshot may have replaced the store.
+     */
+    private void abort(Throwable failure) {
+        LOG.atWarn().setCause(failure).log("aborted a scrub round");
+        if (retryNanos > 0) {
+            unreadable = "the store cannot be read completely; check the disk and the member's log";
+        }
+        walk = null;
+        retryNanos = Math.min(roundNanos, Math.max(RETRY_NANOS_MIN, 2 * retryNanos));
+        nextRoundNanos = clock.nanos() + retryNanos;
+    }
+
     private void finish(@Nullable String difference) {
+        retryNanos = 0;
+        unreadable = "";
         walk = null;
         rounds.increment();
         if (difference != null) {

@@ -5,6 +5,7 @@ import dev.quoin.server.membership.MemberInquiry.Question;
 import dev.quoin.server.membership.MemberInquiry.Reading;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,31 @@ public final class Conditions {
             });
         }
         return result;
+    }
+
+    /**
+     * Whether another member does not answer, while the voters that do not have the condition, this one included, are a quorum.
+     * Never fails.
+     */
+    public CompletableFuture<Boolean> absentFromQuorumWithout(long member, Condition condition) {
+        if (member == self) {
+            return CompletableFuture.completedFuture(false);
+        }
+        List<ClusterMember> voters = membership.voters();
+        return askOthers(condition).thenApply(free -> {
+            long count = voters.stream()
+                    .filter(voter ->
+                            voter.id() == self ? !own.contains(condition) : free.getOrDefault(voter.id(), false))
+                    .count();
+            return !free.containsKey(member) && 2 * count > voters.size();
+        });
+    }
+
+    /** For each other member that answers, whether it is free of the condition. */
+    private CompletableFuture<Map<Long, Boolean>> askOthers(Condition condition) {
+        Reading<Boolean> reading = (url, response, failure) -> isFree(response, condition);
+        return MemberInquiry.askOthers(
+                membership.members(), self, member -> inquiry.ask(member, Question.of(PATH), reading));
     }
 
     /** Empty without a valid response. etcd and earlier releases answer 404, and are taken to be free of every condition. */

@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends a GET request to another member, trying its peer URLs in turn until a {@link Reading} accepts a response. Any thread;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberInquiry {
 
+    private static final Logger LOG = LoggerFactory.getLogger(MemberInquiry.class);
     private static final int OK = 200;
 
     private final PeerRequests peers;
@@ -87,8 +90,18 @@ public final class MemberInquiry {
         String url = urls.get(at);
         Map<String, String> headers = new HashMap<>(question.headers());
         headers.put("X-Etcd-Cluster-ID", clusterId);
-        return peers.send(new PeerRequest(url, "GET", question.path(), headers, question.body(), timeout))
+        PeerRequest request = new PeerRequest(url, "GET", question.path(), headers, question.body(), timeout);
+        // Callers wait for this future before they ask again, so it must complete normally whatever is thrown.
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(peers::send)
                 .handle((response, failure) -> reading.read(url, response, failure))
+                .exceptionally(failure -> {
+                    LOG.atWarn()
+                            .addKeyValue("url", url + question.path())
+                            .setCause(failure)
+                            .log("failed to read a member's response");
+                    return Optional.empty();
+                })
                 .thenCompose(answer -> answer.isPresent()
                         ? CompletableFuture.completedFuture(answer)
                         : ask(urls, at + 1, question, reading));

@@ -32,7 +32,8 @@ public final class NoSpaceAlarm {
     /** Whether the alarm was raised for the disk or the heap, so that {@link #withdraw} may disarm it. */
     private final AtomicBoolean withdrawable = new AtomicBoolean();
 
-    private final AtomicBoolean withdrawing = new AtomicBoolean();
+    /** Whether a proposal to disarm or to mark the alarm is under way. */
+    private final AtomicBoolean proposing = new AtomicBoolean();
 
     /** Makes {@link #withdrawable} durable, and reports whether that succeeded. */
     private volatile Consumer<Consumer<Boolean>> save = done -> done.accept(true);
@@ -61,7 +62,7 @@ public final class NoSpaceAlarm {
         try {
             file.update(state -> state.withSpaceAlarm(withdrawable.get()));
             return true;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.atWarn().setCause(e).log("failed to record alarm NOSPACE in the state file");
             return false;
         }
@@ -86,7 +87,7 @@ public final class NoSpaceAlarm {
         }
         LOG.warn("message exceeded backend quota; raising alarm");
         setWithdrawable(false);
-        propose(AlarmAction.ACTIVATE, outcome -> task.run());
+        propose(request(AlarmAction.ACTIVATE, memberId), outcome -> task.run());
     }
 
     /** For the disk or the heap: raises the alarm unless the cluster can do without this member, and then runs the task. */
@@ -124,7 +125,7 @@ public final class NoSpaceAlarm {
                 return;
             }
             LOG.warn("too few voters have free disk space or heap; raising alarm NOSPACE until they do");
-            propose(AlarmAction.ACTIVATE, outcome -> {
+            propose(Alarms.asTemporary(request(AlarmAction.ACTIVATE, memberId)), outcome -> {
                 setWithdrawable(true);
                 decided.complete(true);
             });
@@ -137,6 +138,8 @@ public final class NoSpaceAlarm {
             var unused = conditions.quorumWithout(Condition.LOW_SPACE).thenAccept(room -> {
                 if (room) {
                     withdraw();
+                } else {
+                    markAsTemporary();
                 }
             });
         }
@@ -144,29 +147,46 @@ public final class NoSpaceAlarm {
 
     /** Disarms the alarm that {@link #raiseUnlessQuorumHasRoom} raised, and no other. */
     public void withdraw() {
-        if (!withdrawable.get() || !withdrawing.compareAndSet(false, true)) {
+        if (!withdrawable.get() || !proposing.compareAndSet(false, true)) {
             return;
         }
         if (!raised()) {
             setWithdrawable(false);
-            withdrawing.set(false);
+            proposing.set(false);
             return;
         }
         LOG.info("there is enough free disk space and heap again; disarming alarm NOSPACE");
-        propose(AlarmAction.DEACTIVATE, outcome -> {
+        disarm(memberId, outcome -> {
             if (outcome.failure() == null) {
                 setWithdrawable(false);
             }
-            withdrawing.set(false);
+            proposing.set(false);
         });
     }
 
-    private void propose(AlarmAction action, Proposals.Completion completion) {
-        AlarmRequest request = AlarmRequest.newBuilder()
+    /** Proposes to disarm the NOSPACE alarm of any member. */
+    public void disarm(long owner, Proposals.Completion completion) {
+        propose(request(AlarmAction.DEACTIVATE, owner), completion);
+    }
+
+    /** Release 1.0.0 recorded the cause only in its own state file. After an upgrade, this tells the other members. */
+    private void markAsTemporary() {
+        boolean unmarked = alarms.get(AlarmType.NOSPACE).stream()
+                .anyMatch(alarm -> alarm.getMemberID() == memberId && !alarms.temporary(alarm));
+        if (unmarked && withdrawable.get() && proposing.compareAndSet(false, true)) {
+            propose(Alarms.asTemporary(request(AlarmAction.ACTIVATE, memberId)), outcome -> proposing.set(false));
+        }
+    }
+
+    private static AlarmRequest request(AlarmAction action, long owner) {
+        return AlarmRequest.newBuilder()
                 .setAction(action)
-                .setMemberID(memberId)
+                .setMemberID(owner)
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
+    }
+
+    private void propose(AlarmRequest request, Proposals.Completion completion) {
         proposals.propose(InternalRaftRequest.newBuilder().setAlarm(request), completion);
     }
 }

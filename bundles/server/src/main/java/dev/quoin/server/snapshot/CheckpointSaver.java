@@ -34,7 +34,7 @@ record CheckpointSaver(
         try {
             checkpoints.write(index, pinned);
             checkpoints.deleteBefore(index);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             if (required) {
                 throw e;
             }

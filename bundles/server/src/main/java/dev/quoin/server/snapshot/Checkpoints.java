@@ -104,7 +104,7 @@ public final class Checkpoints {
             image.writeTo(channel, bytes -> written = new Written(bytes, image.size()));
             channel.finish();
             target.sync();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             // The usual cause is a full disk, and the WAL needs the space.
             disk.discard(temporary);
             throw e;

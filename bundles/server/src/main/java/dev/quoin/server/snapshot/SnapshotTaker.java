@@ -24,6 +24,7 @@ import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.loop.RaftLoop;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -75,6 +76,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     private volatile @Nullable Snapshot latest;
     private volatile boolean closed;
+
+    /** At most one purge waits, so that purges cannot fill the worker's queue during a long checkpoint. */
+    private final AtomicBoolean purgeQueued = new AtomicBoolean();
 
     /**
      * @param start the snapshot that the member started from
@@ -164,7 +168,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     loop.compact(index);
                 }
                 backlog.saving(false);
-            } catch (IOException | RuntimeException | LinkageError e) {
+            } catch (IOException | RuntimeException | Error e) {
                 saveFailed(snapshot, e);
             }
         });
@@ -248,7 +252,13 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     /** Queues the deletion of old {@code .snap} files. Any thread. */
     public void purgeSoon() {
-        worker.execute(this::purge);
+        Runnable task = () -> {
+            purgeQueued.set(false);
+            purge();
+        };
+        if (purgeQueued.compareAndSet(false, true) && !worker.execute(task)) {
+            purgeQueued.set(false);
+        }
     }
 
     private void purge() {
@@ -314,7 +324,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     save(point, json, pinned, required, loop);
                 }
                 outcome.complete(true);
-            } catch (IOException | RuntimeException | LinkageError e) {
+            } catch (IOException | RuntimeException | Error e) {
                 outcome.completeExceptionally(e);
             } finally {
                 backlog.saving(false);

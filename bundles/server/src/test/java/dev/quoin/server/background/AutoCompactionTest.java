@@ -1,6 +1,7 @@
 package dev.quoin.server.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
@@ -27,6 +28,7 @@ class AutoCompactionTest {
             new Proposing(scripted, new FakeMembers().membership, clock, new CountedMeters()).proposals;
     private final AutoCompaction compaction = new AutoCompaction(executors.timer("quoin-timer"), this::compactor);
     private int looks;
+    private int failingLook;
 
     @BeforeEach
     void lead() throws InterruptedException {
@@ -60,6 +62,15 @@ class AutoCompactionTest {
         assertThat(made).hasSize(1);
     }
 
+    @Test
+    void goesOnAfterARoundHasThrown() {
+        failingLook = 1;
+        compaction.configure("revision", "100");
+        assertThatThrownBy(() -> executors.pass(Duration.ZERO)).hasMessage("injected");
+        executors.pass(Duration.ofMinutes(11));
+        assertThat(looks).isEqualTo(3);
+    }
+
     private Compactor compactor(Retention retention) {
         made.add(retention);
         return new Compactor(retention, scripted.loop, this::revision, proposals, clock);
@@ -68,6 +79,9 @@ class AutoCompactionTest {
     /** Below every retention: nothing is ever due. */
     private long revision() {
         looks++;
+        if (looks == failingLook) {
+            throw new IllegalStateException("injected");
+        }
         return 1;
     }
 }

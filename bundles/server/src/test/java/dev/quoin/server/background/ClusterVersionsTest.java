@@ -173,6 +173,30 @@ class ClusterVersionsTest {
         assertThat(round()).containsExactly("end");
     }
 
+    @Test
+    void decidesAgainAfterAProposalHasThrown() {
+        ClusterVersions failing = new ClusterVersions(
+                1,
+                members.membership,
+                new MemberVersions(peers, 1, Duration.ofSeconds(7)),
+                scripted.loop,
+                new ClusterVersions.Proposer() {
+                    @Override
+                    public void proposeVersion(Version version, Runnable done) {
+                        proposed.add(version.toString());
+                        throw new IllegalStateException("injected");
+                    }
+
+                    @Override
+                    public void proposeEndOfDowngrade(Runnable done) {
+                        done.run();
+                    }
+                });
+        failing.monitor();
+        failing.monitor();
+        assertThat(proposed).hasSize(2);
+    }
+
     /** What one run of both monitors proposes. */
     private List<String> round() {
         proposed.clear();

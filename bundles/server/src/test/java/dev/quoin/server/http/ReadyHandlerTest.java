@@ -71,6 +71,7 @@ class ReadyHandlerTest {
                         [+]log_disk ok
                         [+]replica_hash ok
                         [+]stored_records ok
+                        [+]background_tasks ok
                         [+]serializable_read ok
                         [+]linearizable_read ok
                         ok
@@ -96,6 +97,7 @@ class ReadyHandlerTest {
                         [-]log_disk failed: entries up to 9 are missing
                         [-]replica_hash failed: fenced: the majority has other data; ask for help
                         [-]stored_records failed: a record is not as it was
+                        [+]background_tasks ok
                         [+]serializable_read ok
                         [-]linearizable_read failed: etcdserver: request timed out
                         [-]non_learner failed: not supported for learner
@@ -117,7 +119,7 @@ class ReadyHandlerTest {
         assertThat(ask("/readyz?exclude=log_disk")).isEqualTo("200 ok\n");
         assertThat(ask("/readyz?exclude=log_disk&exclude=linearizable_read&verbose"))
                 .isEqualTo(
-                        "200 [+]bundles ok\n[+]request_filters ok\n[+]data_corruption ok\n[+]replica_hash ok\n[+]stored_records ok\n[+]serializable_read ok\nok\n");
+                        "200 [+]bundles ok\n[+]request_filters ok\n[+]data_corruption ok\n[+]replica_hash ok\n[+]stored_records ok\n[+]background_tasks ok\n[+]serializable_read ok\nok\n");
         assertThat(ask("/readyz/non_learner")).isEqualTo("404 404 page not found\n");
         assertThat(ask("/livez/log_disk")).isEqualTo("404 404 page not found\n");
     }
@@ -172,6 +174,7 @@ class ReadyHandlerTest {
                         [+]log_disk ok
                         [+]replica_hash ok
                         [+]stored_records ok
+                        [+]background_tasks ok
                         [-]serializable_read failed: etcdserver: server stopped
                         [-]linearizable_read failed: etcdserver: server stopped
                         """);
@@ -187,6 +190,13 @@ class ReadyHandlerTest {
         assertThat(ask("/readyz"))
                 .contains("[-]linearizable_read failed: the member is starting: waiting for a leader");
         assertThat(member.reads).isZero();
+    }
+
+    @Test
+    void aTaskThatKeepsFailingFailsReadinessButNotLiveness() {
+        member.tasks = "lease expiry";
+        assertThat(ask("/readyz")).startsWith("503 ").contains("[-]background_tasks failed: lease expiry");
+        assertThat(ask("/livez")).isEqualTo("200 ok\n");
     }
 
     /** Status and body. */
@@ -227,6 +237,7 @@ class ReadyHandlerTest {
         private String difference = "";
         private @Nullable MemberException refusal;
         private int reads;
+        private String tasks = "";
 
         @Override
         public @Nullable String alarm(Collection<String> excluded) {
@@ -272,6 +283,11 @@ class ReadyHandlerTest {
         @Override
         public String damage() {
             return damage;
+        }
+
+        @Override
+        public String failingTasks() {
+            return tasks;
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.quoin.server.integrity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.RunningHash;
 import dev.quoin.server.fixture.FakeMembers;
@@ -110,6 +111,16 @@ class HistoryComparisonTest {
         assertThat(peers.asked).hasSize(4);
         rounds(1, 3L);
         assertThat(peers.asked).hasSize(5);
+    }
+
+    @Test
+    void comparesAgainAfterAFailedRead() throws Exception {
+        answers(3, 1);
+        state.store.damage(Bucket.KEY, 1);
+        rounds(1, 3L);
+        assertThat(peers.asked).isEmpty();
+        rounds(1, 3L);
+        assertThat(comparison.differs()).isTrue();
     }
 
     private void rounds(int count, Long... others) {

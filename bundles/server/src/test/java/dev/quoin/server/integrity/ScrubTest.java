@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.config.DataDirectory;
@@ -41,6 +42,7 @@ class ScrubTest {
     private Fencing fencing;
     private final FakePeers peers = new FakePeers();
     private Scrub scrub;
+    private volatile boolean unreadable;
 
     @BeforeEach
     void build() throws Exception {
@@ -59,7 +61,7 @@ class ScrubTest {
         Conditions conditions = new FakeMembers().voters(1, 2, 3).conditions(peers);
         fencing = new Fencing(new StateFile(directory, disk), workers, meters, conditions, true, () -> {});
         scrub = new Scrub(
-                new Scrub.Stored(() -> state.store, () -> state.keyValues),
+                new Scrub.Stored(this::store, () -> state.keyValues),
                 scripted.loop,
                 workers,
                 clock,
@@ -144,6 +146,23 @@ class ScrubTest {
         assertThat(fencing.fenced()).isTrue();
     }
 
+    @Test
+    void anAbortedRoundIsRepeatedSoonAndALastingErrorWarnsWithoutFencing() throws Exception {
+        unreadable = true;
+        scrub.again();
+        step();
+        assertThat(scrub.damage()).isEmpty();
+        clock.pass(Duration.ofSeconds(10));
+        step();
+        assertThat(scrub.damage()).contains("cannot be read");
+        assertThat(fencing.fenced()).isFalse();
+
+        unreadable = false;
+        clock.pass(Duration.ofSeconds(20));
+        wholeRound();
+        assertThat(scrub.damage()).isEmpty();
+    }
+
     private void loseARecord() throws Exception {
         byte[] last = {};
         try (BackendSnapshot snapshot = state.store.pin();
@@ -190,5 +209,12 @@ class ScrubTest {
         CountDownLatch between = new CountDownLatch(1);
         scripted.loop.betweenApplies(between::countDown);
         assertThat(between.await(60, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private StateStore store() {
+        if (unreadable) {
+            throw new IllegalStateException("injected");
+        }
+        return state.store;
     }
 }

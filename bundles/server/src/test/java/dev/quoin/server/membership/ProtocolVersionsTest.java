@@ -94,6 +94,16 @@ class ProtocolVersionsTest {
         assertThat(peers.asked).hasSize(1);
     }
 
+    @Test
+    void asksAgainAfterARequestHasThrown() {
+        peers.answers(URL, request -> {
+            throw new IllegalStateException("injected");
+        });
+        protocols.poll();
+        seconds++;
+        assertThat(afterAnswer(400, Map.of())).isTrue();
+    }
+
     private double shown(String release) {
         return meters.gauge("quoin_network_peer_release Remote 2 release " + release);
     }

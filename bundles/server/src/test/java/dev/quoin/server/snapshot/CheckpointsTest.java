@@ -1,6 +1,7 @@
 package dev.quoin.server.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.snapshot.DatabaseImage;
@@ -25,6 +26,7 @@ class CheckpointsTest {
     private final List<Checkpoints.Written> seen = new ArrayList<>();
     private final CrashableDisk disk = new CrashableDisk();
     private final Checkpoints checkpoints = new Checkpoints(HERE, disk, new TwoPieces());
+    private boolean unreadable;
 
     /** Looks after each of the image's two pieces. */
     private final class TwoPieces implements DatabaseImages, DatabaseImage {
@@ -45,6 +47,9 @@ class CheckpointsTest {
             for (int written = 10; written <= size(); written += 10) {
                 target.write(ByteBuffer.allocate(10));
                 progress.accept(written);
+                if (unreadable) {
+                    throw new IllegalStateException("injected");
+                }
                 seen.add(checkpoints.written());
             }
         }
@@ -68,5 +73,13 @@ class CheckpointsTest {
         assertThat(seen).extracting(Checkpoints.Written::bytes).containsExactly(0L, 10L, 20L, 0L);
         assertThat(seen).extracting(Checkpoints.Written::bytesTotal).containsExactly(0L, 20L, 20L, 0L);
         assertThat(checkpoints.newest()).isEqualTo(7);
+    }
+
+    @Test
+    void leaveNoFileAfterAFailedRead() throws Exception {
+        disk.createDirectories(HERE.snap());
+        unreadable = true;
+        assertThatThrownBy(() -> checkpoints.write(7, new Pairs())).hasMessage("injected");
+        assertThat(disk.list(HERE.snap())).isEmpty();
     }
 }
