@@ -104,7 +104,7 @@ final class AuditFile implements AuditLog, AutoCloseable {
         try {
             append(lines.toString());
             failing = false;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             lost.addAndGet(missing + batch.size());
             if (!failing) {
                 failing = true;

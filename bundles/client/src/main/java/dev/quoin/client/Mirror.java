@@ -75,10 +75,10 @@ public final class Mirror implements AutoCloseable {
             while (!closed.isDone()) {
                 try {
                     follow();
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | LinkageError | AssertionError e) {
                     Status status = Status.fromThrowable(e);
                     if ((pauseMillis == 0 || status.getCode() != lastFailure) && !closed.isDone()) {
-                        failures.accept(status);
+                        report(status);
                     }
                     lastFailure = status.getCode();
                     pauseMillis = nextPauseMillis(pauseMillis, lastFailure);
@@ -88,6 +88,15 @@ public final class Mirror implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** An exception from the application's callback goes to the thread's handler, and does not end the mirror. */
+    private void report(Status status) {
+        try {
+            failures.accept(status);
+        } catch (RuntimeException | LinkageError | AssertionError e) {
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         }
     }
 

@@ -186,4 +186,24 @@ final class MirrorTest {
         assertThat(Keys.quoted(Keys.of("a\n\"b"))).isEqualTo("\"a\\n\\\"b\"");
         assertThat(Keys.quoted(Keys.of("x".repeat(1000)))).hasSize(261).endsWith("\"...");
     }
+
+    @Test
+    void goesOnAfterBothOfItsCallbacksHaveThrown() {
+        direct.put("thrown/1", "").join();
+        try (Client client = connect(etcd.endpoint())) {
+            client.mirror(
+                    Keys.of("thrown/"),
+                    entries -> {
+                        if (failures.isEmpty()) {
+                            throw new NoClassDefFoundError("injected");
+                        }
+                        note(entries);
+                    },
+                    status -> {
+                        failures.add(status);
+                        throw new IllegalStateException("injected");
+                    });
+            awaitKeys("thrown/1");
+        }
+    }
 }

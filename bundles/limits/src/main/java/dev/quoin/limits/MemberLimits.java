@@ -189,23 +189,27 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
 
     private void readLimits() throws MemberException {
         List<KeyValue> now = new ArrayList<>();
+        long revision;
         if (!member().filterSettingsReserved()) {
             // Any user may have written these keys, so they are not trusted as limits.
-            readRevision = UNREAD;
+            revision = UNREAD;
         } else if (keys.revision() == readRevision) {
             return;
         } else {
-            readRevision = keys.scan(
+            revision = keys.scan(
                     StoredLimits.KEYS,
                     2L * StoredLimits.COUNT_MAX,
                     () -> closed,
                     limit -> now.add(StoredLimits.shortened(limit)));
         }
         if (!now.equals(stored)) {
-            stored = now;
+
             enforce(StoredLimits.of(
                     now, why -> LOG.atWarn().addKeyValue("error", why).log("ignored an invalid limit")));
+            stored = now;
         }
+        // Last, so that the next poll repeats whatever has failed.
+        readRevision = revision;
     }
 
     private void enforce(StoredLimits limits) {
@@ -244,7 +248,7 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
         } catch (MemberException | IllegalStateException e) {
             // The member stops, is busy, or has compacted the revision that was being read.
             LOG.atDebug().setCause(e).log("failed to read the limits or their keys");
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.atError().setCause(e).log("failed to follow the limits");
         }
         return false;

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The first and last requests, on a member whose limits have not been read. */
@@ -58,6 +60,20 @@ class MemberLimitsTest {
         limits.close();
 
         assertThatThrownBy(() -> limits.check(request)).hasMessage("etcdserver: server stopped");
+    }
+
+    @Test
+    void pollingGoesOnAfterAnError() throws InterruptedException {
+        CountDownLatch polls = new CountDownLatch(2);
+        Member member = (Member) Proxy.newProxyInstance(
+                Member.class.getClassLoader(), new Class<?>[] {Member.class}, (proxy, method, arguments) -> {
+                    polls.countDown();
+                    throw new NoClassDefFoundError("injected");
+                });
+        try (MemberLimits limits = new MemberLimits(member, new Refusals(Meters.NONE), this::register, () -> false)) {
+            limits.start();
+            assertThat(polls.await(20, TimeUnit.SECONDS)).isTrue();
+        }
     }
 
     private MemberLimits unread(boolean reserved) {

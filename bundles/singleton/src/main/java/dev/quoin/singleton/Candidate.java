@@ -84,7 +84,7 @@ final class Candidate {
             while (!stopped) {
                 try {
                     campaign(name);
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | LinkageError | AssertionError e) {
                     Status status = Status.fromThrowable(e);
                     if (status.getCode() != lastFailure && !stopped) {
                         warn(status);

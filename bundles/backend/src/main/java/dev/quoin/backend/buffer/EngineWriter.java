@@ -61,11 +61,14 @@ public final class EngineWriter {
                         failure = new BackendException("closing storage engine " + engineName() + ": " + e, e);
                     }
                     // Before awaitEnd() returns, so that its caller can open the store again at once.
-                    whenEnded.run();
-                    if (failure == null) {
-                        ended.complete(null);
-                    } else {
-                        ended.completeExceptionally(failure);
+                    try {
+                        whenEnded.run();
+                    } finally {
+                        if (failure == null) {
+                            ended.complete(null);
+                        } else {
+                            ended.completeExceptionally(failure);
+                        }
                     }
                 },
                 "backend-writer");

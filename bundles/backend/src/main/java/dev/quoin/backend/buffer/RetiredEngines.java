@@ -33,9 +33,12 @@ final class RetiredEngines {
         }
         Thread closer = new Thread(
                 () -> {
-                    close(old);
-                    whenClosed.run();
-                    ended(Thread.currentThread());
+                    try {
+                        close(old);
+                        whenClosed.run();
+                    } finally {
+                        ended(Thread.currentThread());
+                    }
                 },
                 "backend-closer");
         closer.setDaemon(true);
@@ -67,7 +70,7 @@ final class RetiredEngines {
     private static void close(OpenEngine old) {
         try {
             old.backend.close();
-        } catch (BackendException e) {
+        } catch (BackendException | RuntimeException | LinkageError e) {
             log.warn("closing {}: {}", old.directory, e.getMessage());
         }
     }

@@ -96,8 +96,8 @@ public final class Migration implements StoreMove {
         Thread copier = new Thread(
                 () -> {
                     Step end = run();
-                    whenEnded.run();
                     try {
+                        whenEnded.run();
                         report.step(end);
                     } finally {
                         ended.complete(report.latest());
@@ -355,7 +355,7 @@ public final class Migration implements StoreMove {
             if (to != null) {
                 to.backend.close();
             }
-        } catch (BackendException e) {
+        } catch (BackendException | RuntimeException e) {
             // Closing writes, so it fails on a full disk.
             log.debug("closing {}", name, e);
         }

@@ -86,7 +86,14 @@ public final class Network implements AutoCloseable {
 
     private static void connect(
             Bootstrap bootstrap, Iterator<InetAddress> addresses, int port, Promise<Channel> result) {
-        ChannelFuture attempt = bootstrap.connect(new InetSocketAddress(addresses.next(), port));
+        ChannelFuture attempt;
+        try {
+            attempt = bootstrap.connect(new InetSocketAddress(addresses.next(), port));
+        } catch (RuntimeException e) {
+            // Thrown further, it would leave the promise open, or cancel the timer of the gateway's probes.
+            result.tryFailure(e);
+            return;
+        }
         whenDone(attempt, () -> {
             if (attempt.isSuccess()) {
                 result.trySuccess(attempt.channel());

@@ -31,14 +31,15 @@ public final class EventLoop {
 
     /** Has a task run on the loop again and again until it is cancelled or the loop ends. */
     public Timer every(long millis, Runnable task) {
-        var scheduled = executor.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        var scheduled =
+                executor.scheduleWithFixedDelay(() -> Mailbox.runLogged(task), millis, millis, TimeUnit.MILLISECONDS);
         return () -> scheduled.cancel(false);
     }
 
     /** Has a task run on the loop after a time; never where the loop ends first, or has no timers. Any thread. */
     public Timer after(long millis, Runnable task) {
         try {
-            var scheduled = executor.schedule(task, millis, TimeUnit.MILLISECONDS);
+            var scheduled = executor.schedule(() -> Mailbox.runLogged(task), millis, TimeUnit.MILLISECONDS);
             return () -> scheduled.cancel(false);
         } catch (RejectedExecutionException | UnsupportedOperationException e) {
             return () -> {};

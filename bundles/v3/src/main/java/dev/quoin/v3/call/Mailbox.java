@@ -50,12 +50,16 @@ public final class Mailbox {
             newest = newest.next();
         }
         for (Node node = oldest; node != null; node = node.next()) {
-            try {
-                node.task().run();
-            } catch (RuntimeException | Error e) {
-                // The tasks behind it belong to other calls, which would wait for ever.
-                LOG.atError().setCause(e).log("a task of a gRPC call failed");
-            }
+            runLogged(node.task());
+        }
+    }
+
+    /** Logs what a task throws. Otherwise the tasks of other calls behind it would be lost, or its timer would be canceled. */
+    static void runLogged(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.atError().setCause(e).log("a task of a gRPC call failed");
         }
     }
 }
