@@ -162,7 +162,7 @@ final class RequestPath {
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
         leaseCheckpoints = new LeaseCheckpoints(
                 () -> store.get().lessor(), proposals, options.cluster().leaseCheckpoint());
-        Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints);
+        Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints, clock);
         renewalQueue = new RenewalQueue(loop, membership, renewals, peers.requests(), ticker, clock, timeoutMillis);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewalQueue);
         Leases leases = new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers);

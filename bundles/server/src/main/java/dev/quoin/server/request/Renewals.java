@@ -1,11 +1,13 @@
 package dev.quoin.server.request;
 
+import dev.quoin.api.env.Clock;
 import dev.quoin.api.mvcc.LeaseNotFoundException;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -19,12 +21,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Renewals {
 
+    /** A confirmation is slow if it takes longer than the time to live divided by this. */
+    private static final int SLOW_CONFIRMATION_DIVISOR = 10;
+
     private final Supplier<Lessor> lessor;
     private final LessorTerm primacy;
     private final ReadIndexes reads;
     private final LeaseCheckpoints checkpoints;
+    private final Clock clock;
 
-    public Renewals(Supplier<Lessor> lessor, LessorTerm primacy, ReadIndexes reads, LeaseCheckpoints checkpoints) {
+    public Renewals(
+            Supplier<Lessor> lessor, LessorTerm primacy, ReadIndexes reads, LeaseCheckpoints checkpoints, Clock clock) {
+        this.clock = clock;
         this.checkpoints = checkpoints;
         this.lessor = lessor;
         this.primacy = primacy;
@@ -87,12 +95,14 @@ public final class Renewals {
         if (ttl < 0) {
             return null;
         }
+        long extendedNanos = clock.nanos();
         Consumer<@Nullable MemberException> answer = failure -> {
             if (failure != null) {
                 unconfirmed.accept(failure);
             } else if (!primacy.still(term)) {
                 unconfirmed.accept(new MemberException(EtcdError.LEADER_CHANGED));
             } else {
+                extendAgainIfSlow(id, ttl, extendedNanos);
                 // A revocation that an earlier leader proposed may have been applied only now.
                 renewed.accept(lessor.get().lookup(id) == null ? 0 : ttl);
             }
@@ -104,6 +114,16 @@ public final class Renewals {
                 answer.accept(failure);
             }
         };
+    }
+
+    /**
+     * Clients count the time until their next renewal from the response. Among distant members the confirmation would use up so
+     * much of a short lease that the next renewal came too late.
+     */
+    private void extendAgainIfSlow(long id, long ttl, long extendedNanos) {
+        if (ttl > 0 && clock.nanos() - extendedNanos > TimeUnit.SECONDS.toNanos(ttl) / SLOW_CONFIRMATION_DIVISOR) {
+            long unused = ttlSeconds(id);
+        }
     }
 
     private long ttlSeconds(long id) {

@@ -71,7 +71,8 @@ class LeasesTest {
                                         new LessorTerm(),
                                         reads,
                                         new LeaseCheckpoints(
-                                                () -> state.keyValues.lessor(), proposing.proposals, false)),
+                                                () -> state.keyValues.lessor(), proposing.proposals, false),
+                                        clock),
                                 proposing.peers,
                                 ticker,
                                 clock,

@@ -75,7 +75,8 @@ class RenewalQueueTest {
                 state.keyValues::lessor,
                 primacy,
                 reads,
-                new LeaseCheckpoints(state.keyValues::lessor, proposals, false));
+                new LeaseCheckpoints(state.keyValues::lessor, proposals, false),
+                clock);
         queue = new RenewalQueue(
                 scripted.loop, members.membership, renewals, peers, executors.timer("timer"), clock, 7_000);
         scripted.leads(2);

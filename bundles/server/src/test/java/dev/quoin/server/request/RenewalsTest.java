@@ -47,7 +47,7 @@ class RenewalsTest {
         primacy.gained(2);
         state.keyValues.lessor().grant(state.store.begin(), LEASE, 10);
         checkpoints = new LeaseCheckpoints(() -> state.keyValues.lessor(), proposals, true);
-        renewals = new Renewals(() -> state.keyValues.lessor(), primacy, reads, checkpoints);
+        renewals = new Renewals(() -> state.keyValues.lessor(), primacy, reads, checkpoints, clock);
         scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
     }
