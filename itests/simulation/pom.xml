@@ -85,6 +85,17 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>v3</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>auth</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

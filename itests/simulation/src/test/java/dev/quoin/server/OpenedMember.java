@@ -19,6 +19,7 @@ import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
+import dev.quoin.api.server.Member;
 import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.api.v2store.V2Store;
@@ -120,6 +121,11 @@ public final class OpenedMember {
             }
         };
         return new OpenedMember(EtcdServer.open(options, dependencies, observer, () -> false), index);
+    }
+
+    /** This member as the v3 services see it. */
+    public Member service() {
+        return new ServedMember(member, requests, watches());
     }
 
     public AuthRequests auth() {

@@ -16,6 +16,7 @@ class AuthSimulationTest {
             World world = new World(seed, new RaftCores());
             Administrator administrator = new Administrator(world, new Random(seed));
             administrator.start();
+            world.addDistance();
             try {
                 world.run();
             } catch (Exception | AssertionError e) {

@@ -73,7 +73,7 @@ final class Client {
         call = begun;
         world.scheduler().at(world.scheduler().now() + world.network().latency(), process, () -> {
             if (target.member() != null) {
-                send(target.member().keyValues(), begun);
+                send(target, target.member().keyValues(), begun);
             }
         });
         watch(begun, process, world.scheduler().nowMillis() + PATIENCE_MILLIS);
@@ -106,7 +106,7 @@ final class Client {
         return new Operation.CompareAndSet(key, lastSeen.get(key), value);
     }
 
-    private void send(KeyValueRequests member, Call begun) {
+    private void send(Machine target, KeyValueRequests member, Call begun) {
         Operation operation = begun.operation();
         ByteString key = ByteString.copyFromUtf8(operation.key());
         if (operation instanceof Operation.Get) {
@@ -114,6 +114,7 @@ final class Client {
                     Caller.LOCAL,
                     RangeRequest.newBuilder().setKey(key).build(),
                     reply(
+                            target,
                             begun,
                             response -> new Response.Found(
                                     response.getKvsCount() == 0
@@ -125,6 +126,7 @@ final class Client {
                     Caller.LOCAL,
                     put(key, put.value()),
                     reply(
+                            target,
                             begun,
                             response ->
                                     new Response.Written(response.getHeader().getRevision())));
@@ -133,6 +135,7 @@ final class Client {
                     Caller.LOCAL,
                     DeleteRangeRequest.newBuilder().setKey(key).build(),
                     reply(
+                            target,
                             begun,
                             response -> new Response.Deleted(
                                     response.getDeleted() > 0,
@@ -145,6 +148,7 @@ final class Client {
                             .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, swap.value())))
                             .build(),
                     reply(
+                            target,
                             begun,
                             response -> new Response.Compared(
                                     response.getSucceeded(),
@@ -169,8 +173,8 @@ final class Client {
     }
 
     /** The answer travels, too; a failure other than a refusal leaves open whether a write happened. */
-    private <T> Reply<T> reply(Call begun, Function<T, Response> read) {
-        return new Reply<>() {
+    private <T> Reply<T> reply(Machine target, Call begun, Function<T, Response> read) {
+        return world.responseTimes().timed(target, begun.operation(), new Reply<T>() {
             @Override
             public void done(T response) {
                 Response answer = read.apply(response);
@@ -185,7 +189,7 @@ final class Client {
                 }
                 travel(() -> end(begun, refused ? begun::failed : begun::unknown));
             }
-        };
+        });
     }
 
     private void answered(Call begun, Response answer) {

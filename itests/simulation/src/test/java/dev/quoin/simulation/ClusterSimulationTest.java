@@ -70,6 +70,7 @@ class ClusterSimulationTest {
             World world = new World(seed, new RaftCores());
             world.addV2Clients();
             world.addLateWatcherAndLongLease();
+            world.addDistance();
             try {
                 world.run();
             } catch (Throwable e) {

@@ -5,6 +5,8 @@ enum Fault {
     MESSAGE_LOST,
     /** It takes longer than any does while the network is well. */
     MESSAGE_DELAYED,
+    /** A message travels between machines that are far apart for the whole simulation. */
+    LASTING_DELAY,
     MESSAGE_DUPLICATED,
     /** It arrives after one that was sent later the same way. */
     MESSAGE_OVERTAKEN,

@@ -5,13 +5,18 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.OpenedMember;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Takes a lease, hangs keys on it, keeps it alive for a while and then forgets it or gives it back, again and again. */
 final class LeaseHolder {
@@ -56,13 +61,13 @@ final class LeaseHolder {
                 .setID(id)
                 .setTTL(1 + random.nextInt(TTL_SECONDS_MAX))
                 .build();
-        ask(member -> member.leases().grant(Caller.LOCAL, request, reply(response -> {
+        ask(request, member -> member.leases()::grant, reply((LeaseGrantResponse response) -> {
             granted[0] = true;
             world.leases().promised(id, response.getTTL(), since);
             hang(id);
             renewals = random.nextInt(RENEWALS_MAX + 1);
             step(id, response.getTTL());
-        })));
+        }));
         world.scheduler().afterMillis(PATIENCE_MILLIS, () -> {
             if (!granted[0]) {
                 grant();
@@ -78,7 +83,7 @@ final class LeaseHolder {
                     .setValue(ByteString.copyFromUtf8("v" + world.nextNumber()))
                     .setLease(id)
                     .build();
-            ask(member -> member.keyValues().put(Caller.LOCAL, put, reply(done -> {})));
+            ask(put, member -> member.keyValues()::put, reply((PutResponse done) -> {}));
         }
     }
 
@@ -96,11 +101,10 @@ final class LeaseHolder {
         }
         if (random.nextInt(4) == 0) {
             world.leases().givenBack(id);
-            ask(member -> member.leases()
-                    .revoke(
-                            Caller.LOCAL,
-                            LeaseRevokeRequest.newBuilder().setID(id).build(),
-                            reply(done -> {})));
+            ask(
+                    LeaseRevokeRequest.newBuilder().setID(id).build(),
+                    member -> member.leases()::revoke,
+                    reply((LeaseRevokeResponse done) -> {}));
         }
         world.scheduler().afterMillis(1 + random.nextInt(5 * (int) third), this::grant);
     }
@@ -109,21 +113,30 @@ final class LeaseHolder {
         long since = world.scheduler().now();
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        ask(member -> member.leases().keepAlive(Caller.LOCAL, request, heard(response -> {
+        ask(request, member -> member.leases()::keepAlive, heard((LeaseKeepAliveResponse response) -> {
             if (response.getTTL() > 0) {
                 world.leases().renewed(id, response.getTTL(), since);
             }
-        })));
+        }));
     }
 
-    private void ask(Consumer<OpenedMember> question) {
+    private interface Method<Q, R> {
+        void call(Caller caller, Q request, Reply<R> reply);
+    }
+
+    private <Q, R> void ask(Q request, Function<OpenedMember, Method<Q, R>> method, Reply<R> reply) {
         quietAtMillis = world.scheduler().nowMillis() + PATIENCE_MILLIS;
         Machine target = world.anyInService(random);
         MemberProcess process = target.process();
         if (process != null) {
             world.scheduler().at(world.scheduler().now() + world.network().latency(), process, () -> {
                 if (target.member() != null) {
-                    question.accept(target.member());
+                    method.apply(target.member())
+                            .call(
+                                    Caller.LOCAL,
+                                    request,
+                                    world.responseTimes()
+                                            .timed(target, request.getClass().getSimpleName(), reply));
                 }
             });
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Loses, delays, duplicates and reorders what machines send each other, and cuts ways from one to another. */
 final class Network {
@@ -25,6 +26,12 @@ final class Network {
     /** The number of the latest message that arrived each way. */
     private final Map<Way, Long> latest = new HashMap<>();
 
+    /** The lasting delay of each way, in nanoseconds. */
+    private final Map<Way, Long> delays = new HashMap<>();
+    /** When the last message of each delayed way arrives. */
+    private final Map<Way, Long> lastArrivals = new HashMap<>();
+
+    private long disturbances;
     private double loss;
     private double duplication;
     private int latencyMicrosMax = LATENCY_MICROS;
@@ -37,13 +44,40 @@ final class Network {
     }
 
     void conditions(double itsLoss, double itsDuplication, long latencyMillisMax) {
+        disturbances++;
         loss = itsLoss;
         duplication = itsDuplication;
         latencyMicrosMax = (int) TimeUnit.MILLISECONDS.toMicros(latencyMillisMax);
     }
 
+    /** Gives each pair of machines a lasting round-trip time, which {@link #heal} does not end. */
+    void separate(List<Machine> machines, LongSupplier roundTripMillis) {
+        for (int i = 0; i < machines.size(); i++) {
+            for (Machine other : machines.subList(0, i)) {
+                long nanos = TimeUnit.MILLISECONDS.toNanos(roundTripMillis.getAsLong()) / 2;
+                delays.put(new Way(machines.get(i), other), nanos);
+                delays.put(new Way(other, machines.get(i)), nanos);
+            }
+        }
+    }
+
+    long roundTripMillisMax() {
+        return TimeUnit.NANOSECONDS.toMillis(2 * delays.values().stream().reduce(0L, Math::max));
+    }
+
+    /** Whether every message on an open way arrives, and takes little more than the lasting delay. */
+    boolean reliable() {
+        return loss == 0 && latencyMicrosMax <= LATENCY_MICROS;
+    }
+
+    /** How often a way was cut or the conditions were changed. */
+    long disturbances() {
+        return disturbances;
+    }
+
     /** One direction only. */
     void cut(Machine from, Machine to, Fault why) {
+        disturbances++;
         cuts.put(new Way(from, to), why);
     }
 
@@ -107,13 +141,24 @@ final class Network {
     private void deliver(Machine from, Machine to, Runnable arrival) {
         long number = sent;
         long nanos = latency();
-        scheduler.after(nanos, () -> {
+        scheduler.after(withDelay(new Way(from, to), nanos), () -> {
             MemberProcess process = to.process();
             if (process != null && open(from, to)) {
                 arrived(new Way(from, to), number, nanos);
                 scheduler.at(scheduler.now(), process, arrival);
             }
         });
+    }
+
+    /** Adds the lasting delay. A reliable way keeps its order as TCP does, since each reordering would cost Raft a round trip. */
+    private long withDelay(Way way, long nanos) {
+        Long delay = delays.get(way);
+        if (delay == null) {
+            return nanos;
+        }
+        tally.count(Fault.LASTING_DELAY);
+        long arrival = scheduler.now() + delay + nanos;
+        return (reliable() ? lastArrivals.merge(way, arrival, Math::max) : arrival) - scheduler.now();
     }
 
     private void arrived(Way way, long number, long nanos) {

@@ -54,7 +54,9 @@ final class Operator {
 
     /** Looks after the members, and changes them unless there is peace. */
     void start() {
-        world.scheduler().afterMillis(1 + random.nextInt(LOOK_MILLIS_MAX), () -> {
+        // Each look discards the answer to the last one, for which a follower may need four round trips.
+        int millisMax = LOOK_MILLIS_MAX + 4 * (int) world.network().roundTripMillisMax();
+        world.scheduler().afterMillis(1 + random.nextInt(millisMax), () -> {
             look();
             start();
         });

@@ -29,6 +29,10 @@ final class Pace {
         applyMicrosMax = TimeUnit.MILLISECONDS.toMicros(millis);
     }
 
+    boolean slow() {
+        return syncMicrosMax > SYNC_MICROS || applyMicrosMax > HANDOVER_MICROS;
+    }
+
     void normal() {
         syncMicrosMax = SYNC_MICROS;
         applyMicrosMax = HANDOVER_MICROS;

@@ -30,7 +30,7 @@ final class SeedSearch {
         long begun = System.nanoTime();
         long count = 0;
         for (long seed = first; seed <= last && search.failed.size() < FAILURES_MAX; seed += step) {
-            Violation.Found found = search.run(seed, rafts);
+            Violation.Found found = search.run(seed, rafts, mutation != null);
             boolean counts =
                     found != null && (mutation == null || mutation.signs().contains(found.what()));
             if (counts) {
@@ -55,8 +55,15 @@ final class SeedSearch {
         System.exit(search.failed.isEmpty() ? 0 : 1);
     }
 
-    private Violation.@org.jspecify.annotations.Nullable Found run(long seed, Rafts rafts) throws Exception {
+    /** Builds the world as the test that replays the seed does: {@link MutationTest} or {@link ClusterSimulationTest}. */
+    private Violation.@org.jspecify.annotations.Nullable Found run(long seed, Rafts rafts, boolean mutated)
+            throws Exception {
         World world = new World(seed, rafts);
+        if (!mutated) {
+            world.addV2Clients();
+            world.addLateWatcherAndLongLease();
+            world.addDistance();
+        }
         try {
             world.run();
             return null;

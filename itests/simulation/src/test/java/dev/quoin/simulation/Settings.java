@@ -62,6 +62,28 @@ record Settings(
                 random.nextInt(6) == 0 ? 20_000 + random.nextInt(40_000) : PLENTY_BYTES);
     }
 
+    /** A cluster with etcd's default heartbeat and one spare machine, for tests that make their own faults and requests. */
+    static Settings plain(int members, long electionMillis, String level) {
+        return new Settings(
+                members,
+                members + 1,
+                0,
+                1,
+                0,
+                100,
+                electionMillis,
+                100_000,
+                5_000,
+                true,
+                true,
+                1 << 20,
+                true,
+                false,
+                false,
+                List.of(level),
+                PLENTY_BYTES);
+    }
+
     /** One, or several that follow each other. */
     private static List<String> anyLevels(Random random) {
         int lowest = random.nextInt(LEVELS.size());

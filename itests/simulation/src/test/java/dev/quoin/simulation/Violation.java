@@ -24,6 +24,10 @@ enum Violation {
     ACCEPTED_LOSS,
     /** The cluster did not become whole in time after everything worked again. */
     NOT_WHOLE_IN_TIME,
+    /** A member that was connected to a working quorum did not answer a request in time. */
+    UNANSWERED,
+    /** A lease expired although its holder renewed it on time, at a member that was connected to a quorum. */
+    RENEWED_LEASE_EXPIRED,
     /** Replicas that applied the same have another state. */
     REPLICAS_DIFFER,
     /** A member served or refused a request against an acknowledged change of permissions. */

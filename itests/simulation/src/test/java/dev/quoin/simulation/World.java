@@ -29,6 +29,7 @@ final class World {
     private final Tally tally = new Tally();
     private final LeaseLedger leases = new LeaseLedger(this);
     private final RaftInvariants invariants = new RaftInvariants(leases::committed);
+    private final ResponseTimes responseTimes = new ResponseTimes(this);
     private final History history = new History();
     private final WatchLog watched = new WatchLog();
     private final List<Machine> machines = new ArrayList<>();
@@ -95,6 +96,24 @@ final class World {
         }
     }
 
+    /**
+     * In one world of three, moves the machines apart, by up to 400 ms for a round trip at an election time-out of 1 s. Before
+     * {@link #run}.
+     */
+    void addDistance() {
+        if (random.nextInt(3) == 0) {
+            separate(random);
+        }
+    }
+
+    /** Gives all pairs of machines the same round-trip time, or each its own, of up to two fifths of the election time-out. */
+    void separate(Random choice) {
+        long limit = settings.electionMillis() * 2 / 5;
+        long longest = choice.nextInt(3) == 0 ? limit : 1 + choice.nextLong(limit);
+        boolean equal = choice.nextBoolean();
+        network.separate(machines, () -> equal ? longest : 1 + choice.nextLong(longest));
+    }
+
     /** Trouble for a while, then peace, in which everything must become whole again. */
     void run() throws Exception {
         begin();
@@ -114,11 +133,19 @@ final class World {
 
     /** Starts the members and their clients. */
     void begin() {
+        startMembers();
+        startClients();
+    }
+
+    void startMembers() {
         List<Machine> initialMembers = machines.subList(0, settings.initialMembers());
         String cluster = initialMembers.stream()
                 .map(machine -> machine.name() + "=" + machine.peerUrl())
                 .collect(Collectors.joining(","));
         initialMembers.forEach(machine -> machine.commission(cluster, "new"));
+    }
+
+    private void startClients() {
         clients.forEach(Client::start);
         watchers.forEach(Watcher::start);
         holders.forEach(LeaseHolder::start);
@@ -181,6 +208,7 @@ final class World {
                 did.machine().afterEvent(did);
             }
             nemesis.afterEvent(did);
+            responseTimes.check();
             if (failure != null) {
                 throw failure;
             }
@@ -286,6 +314,10 @@ final class World {
         return invariants;
     }
 
+    ResponseTimes responseTimes() {
+        return responseTimes;
+    }
+
     LeaseLedger leases() {
         return leases;
     }
@@ -324,7 +356,8 @@ final class World {
 
     @Override
     public String toString() {
-        return "at " + scheduler.nowMillis() + " ms, " + settings + "\n"
+        return "at " + scheduler.nowMillis() + " ms, round trips of up to " + network.roundTripMillisMax() + " ms, "
+                + settings + "\n"
                 + machines.stream()
                         .filter(Machine::inService)
                         .map(Machine::toString)
