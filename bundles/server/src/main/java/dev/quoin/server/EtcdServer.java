@@ -25,6 +25,7 @@ import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -107,13 +108,15 @@ final class EtcdServer implements AutoCloseable {
             MemberEvents.Observer observer)
             throws IOException, BootException {
         try {
-            EtcdRelease release = booted.release(options, dependencies.v2stores());
+            EtcdRelease release = booted.release(options);
+            StateChecks checks = new StateChecks(options, release, dependencies);
+            checks.checkDirectory(booted);
             observer.identified(
                     release,
                     booted.clusterVersion()
                             .map(version -> version.cluster().toString())
                             .orElse(""));
-            return new EtcdServer(options, dependencies, booted, release, checkpoints, observer);
+            return new EtcdServer(options, dependencies, booted, release, checks, checkpoints, observer);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
             // Both are closed even if one fails to, and the cause stays.
             WriteAheadLog log = booted.log();
@@ -130,6 +133,7 @@ final class EtcdServer implements AutoCloseable {
             MemberDependencies dependencies,
             Booted booted,
             EtcdRelease release,
+            StateChecks checks,
             Checkpoints checkpoints,
             MemberEvents.Observer observer)
             throws IOException {
@@ -139,11 +143,11 @@ final class EtcdServer implements AutoCloseable {
         backend = dependencies.backend();
         clock = dependencies.clock();
         LevelSettings settings = new LevelSettings(options, level);
-        state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options);
+        state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options, checks);
         state.identify(release, booted.remote());
         peers = new PeerPath(settings, dependencies, booted, state, checkpoints, this::removedFromCluster);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
-        peers.connect(consensus);
+        peers.connect(consensus, observer::fatal);
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
         quota = state.quota(options.storage().quotaBytes(), dependencies.meters());
         SlowRequests slow = new SlowRequests(

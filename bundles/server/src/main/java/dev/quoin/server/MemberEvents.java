@@ -16,6 +16,7 @@ import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MemberVersions;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -97,7 +98,8 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 state.membership(),
                 new MemberVersions(peers, headers.clusterId(), Duration.ofMillis(options.requestTimeoutMillis())),
                 consensus.loop(),
-                publication);
+                publication,
+                version -> state.checks().allowsClusterVersion(version, state.tree()));
         this.leaderChanges =
                 meters.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     }
@@ -217,9 +219,12 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     private void published() {
         try {
-            state.membership().versions().caughtUp();
+            state.checks().checkCaughtUp(state.membership().versions(), state.tree());
         } catch (InvalidDowngradeException e) {
             fatal("the cluster version is above this member's", e);
+            return;
+        } catch (IOException e) {
+            fatal("the cluster has data that this member's settings do not allow", e);
             return;
         }
         ready = true;

@@ -25,6 +25,7 @@ import dev.quoin.server.snapshot.SnapshotTrees;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the communication with other members: Raft's messages, sending and receiving snapshots, and HTTP requests. */
@@ -77,7 +78,8 @@ final class PeerPath implements AutoCloseable {
                 trees,
                 checkpoints,
                 state.current(),
-                state.authorizer().store());
+                state.authorizer().store(),
+                state.checks());
     }
 
     PeerAccess access() {
@@ -86,9 +88,10 @@ final class PeerPath implements AutoCloseable {
     }
 
     /** Routes incoming messages and snapshots to the Raft loop. Call it before the executors start. */
-    void connect(Consensus consensus) {
+    void connect(Consensus consensus, Consumer<Throwable> fatal) {
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
-        receiver = new SnapshotReceiver(databases, trees, consensus.loop(), dependencies.executors());
+        receiver = new SnapshotReceiver(
+                databases, trees, state.checks(), consensus.loop(), dependencies.executors(), fatal);
         peers.connect(consensus.loop(), sender, receiver);
     }
 

@@ -19,6 +19,7 @@ import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
+import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.login.ExternalLogins;
@@ -40,13 +41,18 @@ record ReplicatedState(
         Alarms alarms,
         Authorizer authorizer,
         AppliedIndex applied,
-        AppliedHashes hashes)
+        AppliedHashes hashes,
+        StateChecks checks)
         implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
     static ReplicatedState open(
-            Booted booted, MemberDependencies dependencies, MvccOptions options, MemberOptions member)
+            Booted booted,
+            MemberDependencies dependencies,
+            MvccOptions options,
+            MemberOptions member,
+            StateChecks checks)
             throws IOException {
         AuthOptions flags = member.auth();
         ExternalLogins logins = new ExternalLogins(
@@ -58,7 +64,7 @@ record ReplicatedState(
         AuthStore auth =
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
         try {
-            return open(booted, dependencies.keyValues(), options, auth, logins, flags.clientCertAuth());
+            return open(booted, dependencies.keyValues(), options, auth, logins, flags.clientCertAuth(), checks);
         } catch (IOException | RuntimeException | LinkageError e) {
             auth.close();
             throw e;
@@ -71,7 +77,8 @@ record ReplicatedState(
             MvccOptions options,
             AuthStore auth,
             ExternalLogins logins,
-            boolean clientCertAuth)
+            boolean clientCertAuth,
+            StateChecks checks)
             throws IOException {
         CurrentState current =
                 new CurrentState(new State(booted.store(), booted.tree(), stores.open(booted.store(), options)));
@@ -90,7 +97,8 @@ record ReplicatedState(
                         clientCertAuth,
                         membership::appliesFrom),
                 new AppliedIndex(booted.snapshot().index()),
-                new AppliedHashes(() -> current.get().keyValues()));
+                new AppliedHashes(() -> current.get().keyValues()),
+                checks);
     }
 
     StateStore store() {

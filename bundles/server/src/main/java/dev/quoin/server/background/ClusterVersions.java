@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ public final class ClusterVersions {
     private final MemberVersions versions;
     private final RaftLoop loop;
     private final Proposer proposer;
+    private final Predicate<Version> allowed;
     private final AtomicBoolean deciding = new AtomicBoolean();
     private final AtomicBoolean checking = new AtomicBoolean();
 
@@ -37,20 +39,30 @@ public final class ClusterVersions {
         void proposeEndOfDowngrade(Runnable done);
     }
 
+    /** @param allowed whether the replicated state permits a cluster version */
     public ClusterVersions(
-            long self, Membership membership, MemberVersions versions, RaftLoop loop, Proposer proposer) {
+            long self,
+            Membership membership,
+            MemberVersions versions,
+            RaftLoop loop,
+            Proposer proposer,
+            Predicate<Version> allowed) {
         this.self = self;
         this.membership = membership;
         this.versions = versions;
         this.loop = loop;
         this.proposer = proposer;
+        this.allowed = allowed;
     }
 
     /** Proposes a new cluster version if one is due. Called every few seconds and when a term begins; does not block. */
     public void monitor() {
         withVersions(deciding, (all, done) -> {
             Optional<Version> decided = decide(
-                    all, membership.clusterVersion(), membership.versions().downgradeTarget());
+                            all,
+                            membership.clusterVersion(),
+                            membership.versions().downgradeTarget())
+                    .filter(allowed);
             decided.ifPresent(version -> proposer.proposeVersion(version, done));
             return decided.isPresent();
         });

@@ -7,13 +7,11 @@ import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Store;
-import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberState;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.EtcdRelease;
-import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
 import java.io.IOException;
@@ -57,16 +55,9 @@ public record Booted(
                 .or(() -> Optional.ofNullable(remote).flatMap(RemoteCluster::version));
     }
 
-    /** The release asked for, which the directory must allow, or else that of the {@link #clusterVersion}, or else 3.5. */
-    public EtcdRelease release(MemberOptions options, V2Stores trees) throws IOException, BootException {
+    /** The release asked for, or else that of the {@link #clusterVersion}, or else 3.5. */
+    public EtcdRelease release(MemberOptions options) throws IOException {
         Optional<EtcdRelease> ofCluster = clusterVersion().flatMap(version -> EtcdRelease.of(version.toString()));
-        EtcdRelease release = options.requestedRelease().or(() -> ofCluster).orElse(EtcdRelease.V3_5);
-        try {
-            VersionState.checkStored(store, release);
-        } catch (InvalidDowngradeException e) {
-            throw new BootException(String.valueOf(e.getMessage()), e);
-        }
-        V2Deprecation.check(options.v2Deprecation(), release.level(), VersionState.storedVersion(store), this, trees);
-        return release;
+        return options.requestedRelease().or(() -> ofCluster).orElse(EtcdRelease.V3_5);
     }
 }

@@ -51,6 +51,13 @@ public final class VersionState {
         check(release, storedVersion(store).orElse(Version.LOWEST), storedTarget(store));
     }
 
+    /** The same for a leader's snapshot. During a downgrade to this release, the entry that lowers the version may follow it. */
+    public static void checkReceived(StateStore store, EtcdRelease release) throws IOException {
+        if (!release.version().cluster().equals(storedTarget(store))) {
+            checkStored(store, release);
+        }
+    }
+
     private static @Nullable Version storedTarget(StateStore store) throws IOException {
         byte[] stored = store.get(Bucket.CLUSTER, DOWNGRADE);
         return stored == null

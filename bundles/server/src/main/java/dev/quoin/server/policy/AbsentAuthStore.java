@@ -49,6 +49,11 @@ public final class AbsentAuthStore implements AuthStore, AuthState {
         refuseEnabled(image.get(Bucket.AUTH, ENABLED));
     }
 
+    /** Refuses a store in which authentication is enabled. */
+    public static void refuseEnabled(StateStore store) throws IOException {
+        refuseEnabled(store.get(Bucket.AUTH, ENABLED));
+    }
+
     private static void refuseEnabled(byte @Nullable [] flag) throws IOException {
         if (Arrays.equals(flag, new byte[] {1})) {
             throw new IOException("authentication is enabled in this cluster, but the bundle dev.quoin.auth is not"
@@ -58,7 +63,7 @@ public final class AbsentAuthStore implements AuthStore, AuthState {
 
     @Override
     public void reload(StateStore store) throws IOException {
-        refuseEnabled(store.get(Bucket.AUTH, ENABLED));
+        refuseEnabled(store);
         byte[] stored = store.get(Bucket.AUTH, REVISION);
         revision = stored == null ? 1 : ByteBuffer.wrap(stored).getLong();
     }

@@ -84,6 +84,11 @@ public final class ReceivedDatabases {
         }
     }
 
+    /** Deletes a complete database that is not going to be accepted. */
+    void refuse(Path database) throws IOException {
+        disk.delete(database);
+    }
+
     private static boolean isStore(Path received) {
         return received.toString().endsWith(STORE);
     }

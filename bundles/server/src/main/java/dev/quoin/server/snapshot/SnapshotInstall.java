@@ -41,6 +41,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final CurrentState current;
     private final AuthStore auth;
+    private final SnapshotChecks checks;
     private final MemberExecutors.Timer timer;
     private volatile boolean underWay;
     private final List<Replaced> former = new ArrayList<>();
@@ -56,7 +57,9 @@ public final class SnapshotInstall implements AutoCloseable {
             SnapshotTrees trees,
             Checkpoints checkpoints,
             CurrentState current,
-            AuthStore auth) {
+            AuthStore auth,
+            SnapshotChecks checks) {
+        this.checks = checks;
         this.auth = auth;
         this.directory = directory;
         this.dependencies = dependencies;
@@ -81,7 +84,8 @@ public final class SnapshotInstall implements AutoCloseable {
                 .log("applying snapshot");
         State next = open(snapshot.index(), dependencies.v2stores().recover(trees.of(snapshot)));
         try {
-            // First, so that the new keys are never read with the old permissions.
+            checks.checkStore(next.store());
+            // Before the switch, so that the new keys are never read with the old permissions.
             auth.reload(next.store());
             dependencies.backend().activate(next.store());
         } catch (IOException | RuntimeException e) {

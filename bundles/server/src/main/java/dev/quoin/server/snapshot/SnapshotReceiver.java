@@ -26,11 +26,21 @@ public final class SnapshotReceiver implements AutoCloseable {
 
     private final ReceivedDatabases databases;
     private final SnapshotTrees trees;
+    private final SnapshotChecks checks;
+    private final Consumer<Throwable> fatal;
     private final RaftLoop loop;
     private final MemberExecutors.Pool pool;
 
+    /** @param fatal stops the member */
     public SnapshotReceiver(
-            ReceivedDatabases databases, SnapshotTrees trees, RaftLoop loop, MemberExecutors executors) {
+            ReceivedDatabases databases,
+            SnapshotTrees trees,
+            SnapshotChecks checks,
+            RaftLoop loop,
+            MemberExecutors executors,
+            Consumer<Throwable> fatal) {
+        this.checks = checks;
+        this.fatal = fatal;
         this.databases = databases;
         this.trees = trees;
         this.loop = loop;
@@ -67,9 +77,19 @@ public final class SnapshotReceiver implements AutoCloseable {
         pool.close();
     }
 
+    private void checkTree(StoredBytes tree, Path state) throws IOException {
+        try {
+            checks.checkTree(tree);
+        } catch (IOException | RuntimeException e) {
+            databases.refuse(state);
+            throw e;
+        }
+    }
+
     private void take(
             Message message, Snapshot snapshot, StoredBytes tree, Path state, Consumer<@Nullable Throwable> done) {
         try {
+            checkTree(tree, state);
             databases.accept(state, snapshot.index());
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.atWarn()
@@ -79,6 +99,12 @@ public final class SnapshotReceiver implements AutoCloseable {
                     .log("refused a snapshot's database: " + e.getMessage());
             tree.discard();
             done.accept(e);
+            // Raft ignores a snapshot that is outdated or from an earlier term, so such a one is no reason to stop.
+            if (e instanceof RefusedStateException
+                    && snapshot.index() > loop.committed()
+                    && message.term() >= loop.term()) {
+                fatal.accept(e);
+            }
             return;
         }
         LOG.atInfo()

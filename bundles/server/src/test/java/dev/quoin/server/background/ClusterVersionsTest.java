@@ -28,12 +28,14 @@ class ClusterVersionsTest {
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final List<String> proposed = new ArrayList<>();
     private final List<Runnable> underWay = new ArrayList<>();
+    private boolean allowed = true;
     private final ClusterVersions versions = new ClusterVersions(
             ScriptedLoop.ID,
             members.membership,
             new MemberVersions(peers, 0xabc, Duration.ofSeconds(7)),
             scripted.loop,
-            new Proposer());
+            new Proposer(),
+            version -> allowed);
 
     @BeforeEach
     void lead() throws Exception {
@@ -46,6 +48,16 @@ class ClusterVersionsTest {
     @AfterEach
     void close() throws IOException {
         scripted.close();
+    }
+
+    @Test
+    void proposesNoVersionThatTheStateDoesNotAllow() {
+        allowed = false;
+        versions.monitor();
+        assertThat(proposed).isEmpty();
+        allowed = true;
+        versions.monitor();
+        assertThat(proposed).hasSize(1);
     }
 
     @Test
