@@ -16,6 +16,13 @@
   <!-- Not installed in the framework: a jar on the class path of bin/etcdutl and bin/etcd-local-cluster, beside the
        distribution's bundles as plain jars. -->
   <dependencies>
+    <!-- The connection options. bnd copies their package, because a custom distribution may leave etcdctl out. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>etcdctl</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>gocompat</artifactId>

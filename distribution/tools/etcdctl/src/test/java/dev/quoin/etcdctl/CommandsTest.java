@@ -81,6 +81,7 @@ class CommandsTest {
         Run observer = run("elect vote -l");
         Run first = run("elect vote one");
         eventually(() -> assertThat(observer.out()).endsWith("\none\n"));
+        eventually(() -> assertThat(first.out()).endsWith("\none\n"));
         Run second = run("elect vote two");
         assertThat(first.interrupt()).isZero();
         eventually(() -> assertThat(observer.out()).endsWith("\ntwo\n"));

@@ -25,6 +25,7 @@ final class ClassesTest {
     /** Libraries of ours that their users embed. */
     private static final Set<String> EMBEDDED = Set.of(
             "dev.quoin.kubernetes",
+            "dev.quoin.etcdctl.cli",
             "dev.quoin.calls",
             "dev.quoin.calls.member",
             "dev.quoin.gocompat.asn1",
@@ -104,7 +105,7 @@ final class ClassesTest {
                 .check(classesOf(BuiltBundle.of("raft")));
     }
 
-    /** The others use contracts, libraries, and the commands that {@code quoin} shares with the shell. */
+    /** The others use contracts, libraries, etcdctl's options, and the commands that {@code quoin} shares with the shell. */
     @Test
     void onlyCtlsPackageOfflineReachesIntoProviders() throws IOException {
         noClasses()
@@ -113,7 +114,7 @@ final class ClassesTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|shell\\.commands)\\.).*")
+                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|etcdctl\\.cli|shell\\.commands)\\.).*")
                 .check(classesOf(BuiltBundle.of("ctl")));
     }
 

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.gocompat.json.GoJson;
@@ -22,14 +23,14 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,29 +59,8 @@ public final class Etcdhelper implements Callable<Integer> {
             description = "Show this help and exit.")
     boolean help;
 
-    @Option(
-            names = {"-endpoint", "--endpoint"},
-            paramLabel = "URL",
-            description = "Default: ${DEFAULT-VALUE}.")
-    private String endpoint = "https://127.0.0.1:2379";
-
-    @Option(
-            names = {"-cacert", "--cacert"},
-            paramLabel = "FILE",
-            description = "The CA bundle.")
-    private @Nullable Path authority;
-
-    @Option(
-            names = {"-cert", "--cert"},
-            paramLabel = "FILE",
-            description = "The client certificate.")
-    private @Nullable Path certificate;
-
-    @Option(
-            names = {"-key", "--key"},
-            paramLabel = "FILE",
-            description = "Its private key.")
-    private @Nullable Path key;
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions(ClusterOptions.Syntax.ETCDHELPER);
 
     @Parameters(paramLabel = "ACTION", description = "ls, get or dump, and its argument.")
     private List<String> words = new ArrayList<>();
@@ -99,17 +79,21 @@ public final class Etcdhelper implements Callable<Integer> {
     }
 
     static int run(PrintStream out, PrintStream err, String... arguments) {
-        return Commands.parser(new Etcdhelper(out, err))
-                .setPosixClusteredShortOptionsAllowed(false)
-                .execute(arguments);
+        return commandLine(out, err).execute(arguments);
+    }
+
+    /** The parser. */
+    public static CommandLine commandLine(PrintStream out, PrintStream err) {
+        return Commands.parser(new Etcdhelper(out, err)).setPosixClusteredShortOptionsAllowed(false);
     }
 
     @Override
     public Integer call() {
+        String endpoint = "";
         try {
             checkAction();
-            try (Client client =
-                    Clients.connect(endpoint, new Clients.Security(authority, certificate, key, false, ""))) {
+            try (Client client = cluster.connect()) {
+                endpoint = String.join(",", client.endpoints());
                 switch (words.get(0)) {
                     case "ls" -> list(client);
                     case "get" -> get(client);

@@ -72,7 +72,8 @@ public final class Etcdutl implements Runnable {
         }
     }
 
-    static CommandLine commandLine(Map<String, String> environment) {
+    /** The parser of all commands. */
+    public static CommandLine commandLine(Map<String, String> environment) {
         return Commands.parser(new Etcdutl(environment))
                 .setAllowOptionsAsOptionParameters(true)
                 .setAllowSubcommandsAsOptionParameters(true);

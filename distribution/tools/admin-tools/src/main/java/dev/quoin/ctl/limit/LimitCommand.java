@@ -102,7 +102,7 @@ public final class LimitCommand {
                 List<String> users = subject.user == null ? List.of() : List.of(subject.user);
                 new LimitedUsers(client).warnings(users).forEach(this::warn);
             }
-            LimitPages.read(client, cluster.security()).unenforced.forEach(this::warn);
+            LimitPages.read(client, cluster).unenforced.forEach(this::warn);
         }
         print(isJson() ? "{}\n" : "OK\n");
     }
@@ -126,7 +126,7 @@ public final class LimitCommand {
         try (Client client = cluster.connect()) {
             LimitKeys keys = new LimitKeys(client);
             List<KeyValue> prefixes = keys.list(LimitKeys.PREFIXES);
-            LimitPages pages = LimitPages.read(client, cluster.security());
+            LimitPages pages = LimitPages.read(client, cluster);
             LimitList list = new LimitList(this::warn, pages);
             prefixes.forEach(list::addPrefix);
             keys.defaults().ifPresent(list::setDefaults);

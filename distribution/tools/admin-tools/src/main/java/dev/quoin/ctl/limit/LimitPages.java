@@ -6,8 +6,10 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientTls;
-import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.ClusterOptions;
+import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.etcdctl.cli.ConnectionOptions.Credentials;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import java.io.IOException;
@@ -54,10 +56,10 @@ final class LimitPages {
     /** A warning for each endpoint whose page cannot be read. */
     final List<String> unread = new ArrayList<>();
 
-    static LimitPages read(Client client, Clients.Security security) throws IOException {
+    static LimitPages read(Client client, ClusterOptions cluster) throws CommandException {
         LimitPages pages = new LimitPages();
-        String token = token(client, security.user());
-        ClientTls tls = security.tls();
+        String token = token(client, cluster.credentials());
+        ClientTls tls = cluster.tls();
         for (String endpoint : client.endpoints()) {
             try {
                 pages.read(endpoint, tls, token);
@@ -68,15 +70,14 @@ final class LimitPages {
         return pages;
     }
 
-    /** Empty without a user, or if the login fails, as it does while authentication is disabled. */
-    private static String token(Client client, String credentials) {
-        String[] parts = credentials.split(":", 2);
-        if (parts.length < 2) {
-            return "";
+    /** Empty without credentials, or if the login fails, as it does while authentication is disabled. */
+    private static String token(Client client, Credentials credentials) {
+        if (credentials.user().isEmpty()) {
+            return credentials.token();
         }
         AuthenticateRequest login = AuthenticateRequest.newBuilder()
-                .setName(parts[0])
-                .setPassword(parts[1])
+                .setName(credentials.user())
+                .setPassword(credentials.password())
                 .build();
         return client.call(AuthGrpc.getAuthenticateMethod(), login)
                 .handle((response, failure) -> failure == null ? response.getToken() : "")

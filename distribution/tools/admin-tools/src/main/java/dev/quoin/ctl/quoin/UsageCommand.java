@@ -143,7 +143,9 @@ final class UsageCommand implements Callable<Integer> {
             }
         } catch (StatusRuntimeException e) {
             throw new CommandException(
-                    "cannot download a snapshot from " + cluster.endpoints() + ": " + Clients.reason(e), e);
+                    "cannot download a snapshot from " + String.join(",", cluster.endpoints()) + ": "
+                            + Clients.reason(e),
+                    e);
         } finally {
             progress.clear();
         }

@@ -1,6 +1,6 @@
 package dev.quoin.ctl.rebuild;
 
-import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
 import dev.quoin.gocompat.flags.FlagValueException;
@@ -8,10 +8,7 @@ import dev.quoin.gocompat.flags.GoDuration;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +25,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Replaces a member's corrupt database with a copy from another member, and lifts its fence.",
             "The member may be running: it installs the copy within seconds, and keeps its WAL and its ID. If the WAL is"
-                    + " lost too, or the cluster no longer knows the member, it is removed and added again."
+                    + " lost too, or the cluster no longer knows the member, it is removed and added again.",
+            "One reachable member among --endpoints is enough."
         })
 public final class RebuildCommand implements Callable<Integer> {
     @Spec
@@ -36,14 +34,6 @@ public final class RebuildCommand implements Callable<Integer> {
 
     @Mixin
     private DirectoryOptions directories = new DirectoryOptions();
-
-    @Option(
-            names = "--endpoints",
-            split = ",",
-            paramLabel = "URL",
-            defaultValue = "http://127.0.0.1:2379",
-            description = "Client URLs of members; one reachable member is enough (default: ${DEFAULT-VALUE}).")
-    private List<String> endpoints = new ArrayList<>();
 
     @Option(names = "--from", paramLabel = "URL", description = "Copy from this member; needed if the others disagree.")
     private @Nullable String from;
@@ -61,20 +51,8 @@ public final class RebuildCommand implements Callable<Integer> {
             description = "How long to wait for the member: seconds, or such as 1m (default: ${DEFAULT-VALUE}).")
     private String timeout = "";
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "CA bundle that verifies the members' certificates.")
-    private @Nullable Path authority;
-
-    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate.")
-    private @Nullable Path certificate;
-
-    @Option(names = "--key", paramLabel = "FILE", description = "Key of the client certificate.")
-    private @Nullable Path key;
-
-    @Option(names = "--insecure-skip-tls-verify", description = "Do not verify the members' certificates.")
-    private boolean skipVerify;
-
-    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Authenticate as this user.")
-    private String user = "";
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions(ClusterOptions.Syntax.ETCDUTL);
 
     @Override
     public Integer call() throws IOException, CommandException {
@@ -88,24 +66,19 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     RebuildOptions options() throws CommandException {
-        if ((certificate == null) != (key == null)) {
-            throw new CommandException("--cert and --key must be given together");
-        }
+        String scheme = cluster.tls() == null ? "http://" : "https://";
         return new RebuildOptions(
-                endpoints.stream().map(RebuildCommand::url).toList(),
-                from == null ? null : url(from),
+                cluster.endpoints().stream()
+                        .map(endpoint -> url(scheme, endpoint))
+                        .toList(),
+                from == null ? null : url(scheme, from),
                 member,
-                new Clients.Security(
-                        authority,
-                        certificate,
-                        key,
-                        skipVerify,
-                        user.isEmpty() || user.contains(":") ? user : user + ":"),
+                cluster,
                 timeout());
     }
 
-    private static String url(String endpoint) {
-        return endpoint.contains("://") ? endpoint : "http://" + endpoint;
+    private static String url(String scheme, String endpoint) {
+        return endpoint.contains("://") ? endpoint : scheme + endpoint;
     }
 
     private Duration timeout() throws CommandException {

@@ -1,6 +1,6 @@
 package dev.quoin.ctl.rebuild;
 
-import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.ClusterOptions;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,5 +16,5 @@ record RebuildOptions(
         List<String> endpoints,
         @Nullable String from,
         @Nullable String member,
-        Clients.Security security,
+        ClusterOptions cluster,
         Duration timeout) {}

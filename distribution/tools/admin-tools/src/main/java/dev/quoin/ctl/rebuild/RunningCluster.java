@@ -118,7 +118,7 @@ final class RunningCluster implements AutoCloseable {
     private RunningMember at(String url) throws IOException, CommandException {
         RunningMember known = connected.get(url);
         if (known == null) {
-            known = new RunningMember(url, options.security());
+            known = new RunningMember(url, options.cluster());
             connected.put(url, known);
         }
         return known;

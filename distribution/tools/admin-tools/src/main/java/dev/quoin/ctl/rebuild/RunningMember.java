@@ -1,14 +1,14 @@
 package dev.quoin.ctl.rebuild;
 
 import dev.quoin.client.Client;
-import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
-import java.io.IOException;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A member that is asked over its client API. */
@@ -20,15 +20,17 @@ final class RunningMember implements AutoCloseable {
 
     private final String url;
     private final Client client;
+    private final long callNanos;
 
-    RunningMember(String url, Clients.Security security) throws IOException, CommandException {
+    RunningMember(String url, ClusterOptions cluster) throws CommandException {
         this.url = url;
+        callNanos = cluster.commandTimeout()
+                .orElse(Duration.ofSeconds(CALL_SECONDS_MAX))
+                .toNanos();
         try {
             Address address = Address.parse(url, "").withDefaultPort(CLIENT_PORT);
-            Clients.Security needed =
-                    address.secure() ? security : new Clients.Security(null, null, null, false, security.user());
             // A member that is down is passed over at once.
-            client = Clients.connect(address.toString(), needed, builder -> builder.failoverTimeout(Duration.ZERO));
+            client = cluster.connect(List.of(address.toString()), builder -> builder.failoverTimeout(Duration.ZERO));
         } catch (URISyntaxException | IllegalArgumentException e) {
             throw new CommandException(e.getMessage() + "; expected http://HOST:PORT or https://HOST:PORT", e);
         }
@@ -39,11 +41,11 @@ final class RunningMember implements AutoCloseable {
     }
 
     ClusterGrpc.ClusterBlockingStub cluster() {
-        return ClusterGrpc.newBlockingStub(client.channel()).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        return ClusterGrpc.newBlockingStub(client.channel()).withDeadlineAfter(callNanos, TimeUnit.NANOSECONDS);
     }
 
     MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
-        return MaintenanceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        return MaintenanceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(callNanos, TimeUnit.NANOSECONDS);
     }
 
     /** For what takes as long as the database is large. */

@@ -3,9 +3,9 @@ package dev.quoin.ctl.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.etcdctl.cli.ConnectionOptions.Credentials;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,10 +15,10 @@ class RebuildCommandTest {
     @Test
     void takesEtcdctlsFormsOfOptions() throws Exception {
         RebuildOptions options = parse(
-                "--data-dir /d --endpoints=a:1,https://b:2 --insecure-skip-tls-verify --timeout=30s --user root:@x");
-        assertThat(options.endpoints()).containsExactly("http://a:1", "https://b:2");
+                "--data-dir /d --endpoints=a:1,https://b:2 --endpoints http://c:3 --insecure-skip-tls-verify --timeout=30s --user root:@x");
+        assertThat(options.endpoints()).containsExactly("https://a:1", "https://b:2", "http://c:3");
         assertThat(options.timeout()).isEqualTo(Duration.ofSeconds(30));
-        assertThat(options.security()).isEqualTo(new Clients.Security(null, null, null, true, "root:@x"));
+        assertThat(options.cluster().credentials()).isEqualTo(new Credentials("root", "@x", ""));
     }
 
     @ParameterizedTest

@@ -39,9 +39,18 @@ public record Option(List<String> names, boolean isSwitch, String fallback, Stri
         return names.get(0).substring(names.get(0).startsWith("--") ? 2 : 1);
     }
 
+    public Option withDefault(String other) {
+        return new Option(names, isSwitch, other, help);
+    }
+
+    /** The help text, with the default. */
+    public String description() {
+        return help + (fallback.matches("|0|false") ? "" : " Default: " + fallback + ".");
+    }
+
     OptionSpec spec() {
-        OptionSpec.Builder spec = OptionSpec.builder(names.toArray(new String[0]))
-                .description(help + (fallback.matches("|0|false") ? "" : " Default: " + fallback + "."));
+        OptionSpec.Builder spec =
+                OptionSpec.builder(names.toArray(new String[0])).description(description());
         if (isSwitch) {
             spec.type(boolean.class);
         } else {

@@ -50,6 +50,13 @@ public final class Terminal {
         return terminal;
     }
 
+    /** The process's terminal for a tool that writes its standard output itself. Prompts go to standard error. */
+    public static Terminal forPrompts() {
+        Terminal terminal = new Terminal(System.in, System.err, System.err, System.getenv());
+        terminal.process = true;
+        return terminal;
+    }
+
     /** Empty where it is not set. */
     public String variable(String name) {
         return variables.getOrDefault(name, "");

@@ -224,7 +224,7 @@ final class CheckCommands {
 
     private double residentBytes(String when) {
         String endpoint = session.endpoints().get(0);
-        ClientTls tls = session.tls("");
+        ClientTls tls = session.connection.tls("");
         String url = endpoint.contains("://") ? endpoint : (tls == null ? "http://" : "https://") + endpoint;
         try {
             String page = new Http(tls, session.arguments.duration("command-timeout"), "")

@@ -90,7 +90,7 @@ public final class V3Commands {
     private static List<String> keys(Arguments typed, String prefix, Terminal terminal) {
         List<String> found = new ArrayList<>();
         try (Session session = new Session(typed, terminal)) {
-            if (session.wouldPrompt()) {
+            if (session.connection.wouldPrompt()) {
                 return found;
             }
             RangeRequest.Builder request = Keys.rangeOfPrefix(Utf8.bytes(prefix))
