@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,7 +30,16 @@ public class LocalDisk implements Disk {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDisk.class);
 
+    private final ReservedSpace space;
     private volatile boolean synced = true;
+
+    public LocalDisk() {
+        this(new ReservedSpace(new BlockAllocator(BlockAllocator.FALLOCATE), LocalDisk::freeBytes));
+    }
+
+    LocalDisk(ReservedSpace space) {
+        this.space = space;
+    }
 
     /** Whether syncs reach the disk from now on. */
     final void sync(boolean reallySync) {
@@ -61,7 +71,7 @@ public class LocalDisk implements Disk {
     @Override
     public void createDirectories(Path directory) throws IOException {
         try {
-            OwnerOnly.createDirectories(directory);
+            space.write(directory, 0, () -> OwnerOnly.createDirectories(directory));
         } catch (AccessDeniedException e) {
             throw explained(e);
         } catch (FileAlreadyExistsException e) {
@@ -71,7 +81,11 @@ public class LocalDisk implements Disk {
 
     @Override
     public DiskFile create(Path file) throws IOException {
-        return file(file, () -> OwnerOnly.create(file));
+        return file(file, () -> {
+            List<FileChannel> created = new ArrayList<>(1);
+            space.write(file, 0, () -> created.add(OwnerOnly.create(file)));
+            return created.get(0);
+        });
     }
 
     @Override
@@ -96,7 +110,7 @@ public class LocalDisk implements Disk {
             throw explained(e);
         }
         try {
-            return new LocalFile(channel, HeldLocks.claimOf(file), () -> synced);
+            return new LocalFile(file, channel, HeldLocks.claimOf(file), () -> synced, space);
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -110,7 +124,7 @@ public class LocalDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        space.write(to, 0, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
     }
 
     @Override
@@ -187,16 +201,24 @@ public class LocalDisk implements Disk {
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
+        } catch (AccessDeniedException e) {
+            // Only a directory that may be listed can be synced. The member's own can be; the one above them need not
+            // be.
+            LOG.debug("cannot sync {}, because this user may not list it", directory, e);
         }
     }
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        Path existing = path.toAbsolutePath();
-        for (Path parent = existing.getParent(); parent != null && !Files.exists(existing); ) {
-            existing = parent;
-            parent = existing.getParent();
-        }
+        return space.usableBytes(path);
+    }
+
+    @Override
+    public void withReservedSpace(Path path, long bytes, Write write) throws IOException {
+        space.write(path, bytes, write);
+    }
+
+    private static long freeBytes(Path existing) throws IOException {
         // The file store knows why there is an error, and reads the list of everything that is mounted for it.
         long usable = existing.toFile().getUsableSpace();
         return usable > 0 ? usable : Files.getFileStore(existing).getUsableSpace();

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,16 @@ final class LocalFile implements DiskFile {
     private final FileChannel channel;
     private final String claim;
     private final BooleanSupplier synced;
+    private final Path path;
+    private final ReservedSpace space;
+    private @Nullable Reservation reservation;
     private boolean closed;
     private @Nullable FileLock lock;
 
     /** @param synced whether {@link #sync()} does anything */
-    LocalFile(FileChannel channel, String claim, BooleanSupplier synced) {
+    LocalFile(Path path, FileChannel channel, String claim, BooleanSupplier synced, ReservedSpace space) {
+        this.path = path;
+        this.space = space;
         this.claim = claim;
         this.channel = channel;
         this.synced = synced;
@@ -37,10 +43,15 @@ final class LocalFile implements DiskFile {
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
-        long at = position;
-        while (source.hasRemaining()) {
-            at += channel.write(source, at);
+        long end = position + source.remaining();
+        if (reservation != null) {
+            space.use(reservation, end);
         }
+        space.write(path, source.remaining(), () -> {
+            while (source.hasRemaining()) {
+                channel.write(source, end - source.remaining());
+            }
+        });
     }
 
     /**
@@ -54,8 +65,25 @@ final class LocalFile implements DiskFile {
         }
     }
 
+    /** A member that does not sync holds data that does not matter, usually a test's, and reserves nothing. */
+    @Override
+    public boolean reserve(Path name, long from) throws IOException {
+        if (lock == null) {
+            throw new IllegalStateException("only a locked file can reserve space");
+        }
+        if (reservation != null) {
+            reservation.update(name, from);
+        } else if (synced.getAsBoolean()) {
+            reservation = space.add(name, from);
+        }
+        return reservation != null;
+    }
+
     @Override
     public void truncate(long size) throws IOException {
+        if (reservation != null) {
+            reservation.cancel();
+        }
         channel.truncate(size);
     }
 
@@ -88,6 +116,9 @@ final class LocalFile implements DiskFile {
             return;
         }
         closed = true;
+        if (reservation != null) {
+            space.remove(reservation);
+        }
         if (lock == null) {
             HeldLocks.close(claim, channel);
         } else {

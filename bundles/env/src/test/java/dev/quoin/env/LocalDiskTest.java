@@ -2,6 +2,7 @@ package dev.quoin.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.env.fixture.FileLocks;
@@ -24,6 +25,19 @@ class LocalDiskTest {
     Path dir;
 
     private final LocalDisk disk = new LocalDisk();
+
+    @Test
+    void passesOverADirectoryThatItMayNotList() throws IOException {
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("-wx------"));
+        try {
+            assumeFalse(Files.isReadable(dir), "this user may list every directory");
+            disk.createDirectories(dir.resolve("data"));
+            disk.syncDirectory(dir);
+            assertThatThrownBy(() -> disk.syncDirectory(dir.resolve("missing"))).isInstanceOf(IOException.class);
+        } finally {
+            Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
 
     @Test
     void makesFilesAndDirectoriesThatOnlyTheOwnerCanRead() throws IOException {

@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
  * Prepares the segment after the current one under a temporary name, so that a cut need not wait for the disk. Preparing
  * begins when the log asks for it, runs on the executor that it was given, and is awaited by {@link #take} and
  * {@link #close}. {@code 0.tmp} and {@code 1.tmp} alternate, so that a name is free before its file is renamed.
+ *
+ * <p>On a disk that reserves space the file exists from {@link #reserve} on, and preparing only writes its zeros.
  */
 final class NextSegment implements AutoCloseable {
 
@@ -38,6 +40,7 @@ final class NextSegment implements AutoCloseable {
     private final Executor executor;
     private final Clock clock;
     private @Nullable FutureTask<Prepared> preparing;
+    private @Nullable Prepared reserved;
     private volatile boolean awaited;
     private int taken;
 
@@ -49,12 +52,29 @@ final class NextSegment implements AutoCloseable {
         this.clock = context.clock();
     }
 
+    /** Creates the file now, and lets the disk reserve its blocks. */
+    void reserve() throws IOException {
+        // A crash may have left a file with reserved blocks under the other name.
+        disk.delete(path(taken + 1));
+        reserved = make(null, false);
+    }
+
+    private Path path(int number) {
+        return directory.resolve(number % 2 + ".tmp");
+    }
+
+    private @Nullable Prepared takeReserved() {
+        Prepared file = reserved;
+        reserved = null;
+        return file;
+    }
+
     /** Begins to prepare unless that was done already. */
     void prepare() {
         if (preparing == null) {
             awaited = false;
-            FutureTask<Prepared> task =
-                    new FutureTask<>(() -> make(disk.usableBytes(directory) >= ZEROED_IF_FREE_SEGMENTS * segmentBytes));
+            Prepared existing = takeReserved();
+            FutureTask<Prepared> task = new FutureTask<>(() -> make(existing, true));
             preparing = task;
             executor.execute(task);
         }
@@ -64,7 +84,7 @@ final class NextSegment implements AutoCloseable {
     Prepared take() throws IOException {
         FutureTask<Prepared> task = preparing;
         preparing = null;
-        Prepared prepared = task == null ? make(false) : awaitOrMake(task);
+        Prepared prepared = task == null ? make(takeReserved(), false) : awaitOrMake(task);
         taken++;
         return prepared;
     }
@@ -75,21 +95,34 @@ final class NextSegment implements AutoCloseable {
             return await(task);
         } catch (IOException e) {
             LOG.warn("failed to preallocate a segment; creating it now", e);
-            return make(false);
+            return make(null, false);
         }
     }
 
-    private Prepared make(boolean withZeros) throws IOException {
-        Path path = directory.resolve(taken % 2 + ".tmp");
-        disk.delete(path);
-        DiskFile file = disk.create(path);
+    private Prepared make(@Nullable Prepared existing, boolean inBackground) throws IOException {
+        Path path = path(taken);
+        if (existing != null && !disk.exists(path)) {
+            // Someone who needed space has deleted the temporary file.
+            existing.file().close();
+            return make(null, inBackground);
+        }
+        if (existing == null) {
+            disk.delete(path);
+        }
+        DiskFile file = existing == null ? disk.create(path) : existing.file();
         try {
             if (!file.tryLock()) {
                 throw new IOException(path + ": another process holds the lock");
             }
-            file.allocate(segmentBytes);
+            if (existing == null) {
+                file.allocate(segmentBytes);
+                file.reserve(path, 0);
+            }
+            boolean withZeros = inBackground && disk.usableBytes(directory) >= ZEROED_IF_FREE_SEGMENTS * segmentBytes;
             if (withZeros) {
                 writeZeros(file);
+                // The zeros are no data, so the disk may still release their blocks.
+                file.reserve(path, 0);
             }
             return new Prepared(path, file, withZeros ? segmentBytes : 0);
         } catch (IOException | RuntimeException e) {
@@ -134,17 +167,16 @@ final class NextSegment implements AutoCloseable {
     public void close() throws IOException {
         FutureTask<Prepared> task = preparing;
         preparing = null;
-        if (task == null) {
-            return;
-        }
         Prepared prepared;
         try {
-            prepared = await(task);
+            prepared = task == null ? takeReserved() : await(task);
         } catch (IOException e) {
             LOG.debug("failed to preallocate a segment that is no longer needed", e);
             return;
         }
-        prepared.file().close();
-        disk.delete(prepared.path());
+        if (prepared != null) {
+            prepared.file().close();
+            disk.delete(prepared.path());
+        }
     }
 }

@@ -39,6 +39,7 @@ final class SegmentedLog implements WriteAheadLog {
     private SnapshotMark mark;
     private long lastIndex;
     private long meteredBytes;
+    private boolean reserved;
     private boolean usable = true;
     private boolean open = true;
 
@@ -86,6 +87,10 @@ final class SegmentedLog implements WriteAheadLog {
         boolean durable = !entries.isEmpty()
                 || (!state.isEmpty() && (state.term() != hardState.term() || state.vote() != hardState.vote()));
         beginWriting();
+        // Not when the log is opened, because tools open it only to read.
+        if (!reserved) {
+            reserveSpace();
+        }
         for (Entry entry : entries) {
             if (entry.index() > lastIndex + 1) {
                 throw new IllegalArgumentException("entry " + entry + " after entry " + lastIndex);
@@ -111,6 +116,19 @@ final class SegmentedLog implements WriteAheadLog {
             writer.flush();
         }
         usable = true;
+    }
+
+    /** Lets the disk reserve the rest of the current segment and the next one. The log also works without that. */
+    private void reserveSpace() {
+        reserved = true;
+        OpenSegment tail = segments.get(segments.size() - 1);
+        try {
+            if (tail.file().reserve(tail.name().in(directory), writer.end())) {
+                next.reserve();
+            }
+        } catch (IOException e) {
+            LOG.warn("failed to reserve space for the WAL; trying again with its next segment", e);
+        }
     }
 
     @Override
@@ -183,6 +201,7 @@ final class SegmentedLog implements WriteAheadLog {
         context.disk().syncDirectory(directory);
         synced(start);
         LOG.info("created a new WAL segment {}", name);
+        reserveSpace();
     }
 
     @Override

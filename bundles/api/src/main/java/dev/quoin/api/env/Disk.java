@@ -56,6 +56,25 @@ public interface Disk {
     /** Makes creations, renames and deletions in a directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
-    /** Bytes that can still be written where {@code path} lives. */
+    /** Bytes that can still be written where {@code path} lives, including unused {@link DiskFile#reserve reserved} space. */
     long usableBytes(Path path) throws IOException;
+
+    /**
+     * Runs a write to a file that was not opened through this disk, such as a storage engine's. If the write fails because the
+     * file system is full, this releases {@link DiskFile#reserve reserved} space and repeats it, until no such space is left.
+     * The calling thread may be interrupted.
+     *
+     * @param path the file or its directory
+     * @param bytes how much is written
+     */
+    default void withReservedSpace(Path path, long bytes, Write write) throws IOException {
+        write.run();
+    }
+
+    /** A write that can be repeated after it has failed halfway. It must not include a sync, which cannot be repeated. */
+    @FunctionalInterface
+    interface Write {
+        /** Writes all bytes, from the same position each time. */
+        void run() throws IOException;
+    }
 }

@@ -3,6 +3,7 @@ package dev.quoin.api.env;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** One open file. One thread at a time; a second one may sync meanwhile. */
@@ -30,8 +31,20 @@ public interface DiskFile extends AutoCloseable {
         return new FileEnd(this, size());
     }
 
-    /** Extends the file with zeros to {@code size} bytes, reserving the space where the platform can; never shortens. */
+    /** Extends the file with zeros to {@code size} bytes, which may leave a hole; never shortens. */
     void allocate(long size) throws IOException;
+
+    /**
+     * Reserves disk blocks from {@code from} to the end of this locked file, in the background and as far as there is room. That
+     * range must hold only zeros, and must be written in ascending order. Blocks that are still unwritten are released when
+     * another write to this disk needs them, and when the file is closed. Truncating the file ends the reservation.
+     *
+     * @param name the file's current path; call this again after a rename
+     * @return false if this disk reserves no space
+     */
+    default boolean reserve(Path name, long from) throws IOException {
+        return false;
+    }
 
     /** Cuts the file to {@code size} bytes. */
     void truncate(long size) throws IOException;

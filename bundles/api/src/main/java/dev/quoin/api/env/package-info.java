@@ -6,7 +6,7 @@
  * directly, so that a test can lose, tear or refuse any write.
  */
 @Export
-@Version("1.0.1")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.env;
 

@@ -3,11 +3,15 @@ package dev.quoin.backend.mvstore;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.settings.SettingsCheck;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
 
 /** Opens stores on MVStore. */
 @Component(
@@ -18,6 +22,10 @@ public final class MvStoreFactory implements BackendFactory {
     static final String ENGINE = "mvstore";
 
     private volatile boolean synced = true;
+
+    /** Null in the offline tools, which reserve no space. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    volatile @Nullable Disk disk;
 
     /** Takes effect when a store is next opened. */
     @Activate
@@ -38,6 +46,7 @@ public final class MvStoreFactory implements BackendFactory {
 
     @Override
     public Backend open(Path directory) throws BackendException {
-        return MvStoreBackend.open(directory, synced ? new DiskCalls() : new UnsyncedCalls());
+        return MvStoreBackend.open(
+                directory, synced ? new ReservedSpaceCalls(directory, () -> disk) : new UnsyncedCalls());
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.gocompat.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,6 +37,8 @@ public final class AtomicFile {
     public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory)) {
             channel.force(true);
+        } catch (AccessDeniedException e) {
+            // A directory that this user may write to but not list cannot be synced, and the file is in place already.
         }
     }
 }

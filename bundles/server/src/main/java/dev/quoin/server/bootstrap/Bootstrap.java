@@ -10,6 +10,7 @@ import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.StateFile;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Bootstrap {
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
+    private static final long LOW_SPACE_BYTES = 128L << 20;
 
     private final MemberOptions options;
     private final DataDirectory directory;
@@ -78,6 +80,7 @@ public final class Bootstrap {
             return found();
         }
         source.warnIfIgnored();
+        releaseReservedSegment();
         createDirectories();
         if (stateFile.predatesVerifiedCheckpoints()) {
             checkpoints.removeOutdatedDigests();
@@ -90,6 +93,15 @@ public final class Bootstrap {
     /** Opens the directory with a backend that is recreated, because the one there turned out to be damaged. */
     public Booted bootWithoutBackend() throws IOException, BootException {
         return restart(true);
+    }
+
+    /** After a crash the WAL's next segment still holds its reserved space, which the store may need before the WAL is opened. */
+    private void releaseReservedSegment() throws IOException {
+        if (new FreeSpace(dependencies.disk(), directory).getAsLong() < LOW_SPACE_BYTES) {
+            for (String name : List.of("0.tmp", "1.tmp")) {
+                dependencies.disk().delete(directory.wal().resolve(name));
+            }
+        }
     }
 
     /** Syncs the parent directories too: if a crash lost one of them, it would lose a synced log with it. */

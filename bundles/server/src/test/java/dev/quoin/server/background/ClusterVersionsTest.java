@@ -203,7 +203,8 @@ class ClusterVersionsTest {
                     public void proposeEndOfDowngrade(Runnable done) {
                         done.run();
                     }
-                });
+                },
+                version -> true);
         failing.monitor();
         failing.monitor();
         assertThat(proposed).hasSize(2);

@@ -17,6 +17,8 @@ final class ContractTest {
 
     static List<String> packages() throws IOException {
         return BuiltBundle.of("api").header("Export-Package").keySet().stream()
+                // bnd marks the export of a package under an earlier version with a tilde.
+                .filter(name -> !name.endsWith("~"))
                 .sorted()
                 .toList();
     }
