@@ -1,0 +1,183 @@
+package dev.quoin.compat.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.Lease;
+import dev.quoin.compat.proxy.CommandLines;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseLeasesRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One client keeps 20,000 leases of 10 s alive, with members 60 ms apart, by each way that a renewal can take. */
+@Tag("long")
+class ManyRenewalsTest {
+
+    private static final int LEASES = 20_000;
+    private static final int GRANTS_AT_ONCE = 500;
+    private static final Duration TTL = Duration.ofSeconds(10);
+
+    /** Longer than the time to live with a new leader's extension. */
+    private static final long HOLD_MILLIS = 14_000;
+
+    /** When each lease is due for renewal, in {@link System#nanoTime}. */
+    private final Map<Long, Long> due = new ConcurrentHashMap<>();
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    @Test
+    void noLeaseExpiresAtAnyMemberThroughChangesOfLeader() throws Exception {
+        try (Cluster cluster = Cluster.linked(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD), member -> {})
+                        .start();
+                Server proxy = CommandLines.grpcProxy(
+                        Kind.QUOIN,
+                        directory.resolve("proxy"),
+                        cluster.member(0).endpoint());
+                Client client = connect(cluster.member(0))) {
+            Server first = cluster.member(0);
+            Server second = cluster.member(1);
+            proxy.awaitAnswer("/health", "true");
+            cluster.moveLeaderTo(first);
+            cluster.links().roundTrip(Duration.ofMillis(60));
+            try (OneStream stream = new OneStream(first)) {
+                grant(client);
+                hold(client, "at the leader");
+                cluster.moveLeaderTo(cluster.member(2));
+                hold(client, "at the follower of an etcd leader");
+                cluster.moveLeaderTo(second);
+                hold(client, "at the follower of a Quoin leader");
+                second.pause();
+                hold(client, "after the leader has hung");
+                second.resume();
+                assertThat(stream.ended).isNotDone();
+            }
+            try (OneStream stream = new OneStream(proxy)) {
+                cluster.moveLeaderTo(second);
+                hold(client, "through the gRPC proxy");
+                assertThat(stream.ended).isNotDone();
+            }
+            String body = due.keySet().stream().map(id -> "{\"ID\":" + id + "}").collect(Collectors.joining());
+            for (int round = 0; round < 5; round++) {
+                Await.millis(round == 0 ? 0 : 2_000);
+                assertThat(cluster.member(round % 2)
+                                .post("/v3/lease/keepalive", body)
+                                .lines()
+                                .filter(line -> line.contains("\"TTL\":\"10\""))
+                                .count())
+                        .as("leases renewed through the JSON gateway")
+                        .isEqualTo(LEASES);
+            }
+            List<Lease> leases = due.keySet().stream()
+                    .map(id -> client.keepAlive(id, response -> {}))
+                    .toList();
+            hold(client, "with the Java client");
+            second.kill();
+            hold(client, "with the Java client, after the leader was killed");
+            assertThat(leases.stream().filter(Lease::isAlive).count()).isEqualTo(LEASES);
+        }
+    }
+
+    private static Client connect(Server server) {
+        return Client.builder().endpoints(List.of(server.endpoint())).build();
+    }
+
+    private void grant(Client client) {
+        for (long from = 1; from <= LEASES; from += GRANTS_AT_ONCE) {
+            LongStream.range(from, from + GRANTS_AT_ONCE)
+                    .mapToObj(id -> client.call(
+                            LeaseGrpc.getLeaseGrantMethod(),
+                            LeaseGrantRequest.newBuilder()
+                                    .setID(id)
+                                    .setTTL(TTL.toSeconds())
+                                    .build()))
+                    .toList()
+                    .forEach(granted -> due.put(granted.join().getID(), System.nanoTime()));
+        }
+    }
+
+    private static void hold(Client client, String where) throws IOException {
+        Await.millis(HOLD_MILLIS);
+        assertThat(client.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+                        .join()
+                        .getLeasesCount())
+                .as("leases left %s", where)
+                .isEqualTo(LEASES);
+    }
+
+    /** Renews as etcd's Go client does: twice a second it sends all leases that are due, including those that are unanswered. */
+    private final class OneStream implements StreamObserver<LeaseKeepAliveResponse>, AutoCloseable {
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private final Client client;
+        private final Future<?> sending;
+
+        OneStream(Server server) {
+            client = connect(server);
+            StreamObserver<LeaseKeepAliveRequest> requests =
+                    LeaseGrpc.newStub(client.channel()).leaseKeepAlive(this);
+            sending = timer.scheduleWithFixedDelay(() -> send(requests), 0, 500, TimeUnit.MILLISECONDS);
+        }
+
+        private void send(StreamObserver<LeaseKeepAliveRequest> requests) {
+            long now = System.nanoTime();
+            due.forEach((id, time) -> {
+                if (now - time >= 0) {
+                    requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+                }
+            });
+        }
+
+        @Override
+        public void onNext(LeaseKeepAliveResponse response) {
+            due.put(response.getID(), System.nanoTime() + TTL.toNanos() / 3);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ended.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            ended.complete(null);
+        }
+
+        @Override
+        public void close() {
+            sending.cancel(false);
+            client.close();
+        }
+    }
+}
