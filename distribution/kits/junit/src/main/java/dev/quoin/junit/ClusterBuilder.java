@@ -159,9 +159,12 @@ public final class ClusterBuilder {
                 .collect(Collectors.joining(","));
         Shared shared = new Shared(initial, tls, allFlags(), allFeatures(), List.copyOf(bundles));
         places.forEach(place -> place.share(shared));
+        Delays delays = new Delays();
         return new Cluster(
                 installation,
                 directory,
-                places.stream().map(place -> new Member(place, installation)).toList());
+                places.stream()
+                        .map(place -> new Member(place, installation, delays))
+                        .toList());
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.junit;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class Member {
     private final MemberPlace place;
     private final Installation installation;
+    private final Delays delays;
     private volatile @Nullable MemberRun run;
 
-    Member(MemberPlace place, Installation installation) {
+    Member(MemberPlace place, Installation installation, Delays delays) {
+        this.delays = delays;
         this.place = place;
         this.installation = installation;
     }
@@ -112,10 +115,29 @@ public final class Member {
         });
     }
 
-    /** Ends what {@link #isolate} began. */
+    /**
+     * Adds time to each round trip between this member and the others, half in each direction, until {@link #heal} or a start.
+     * Between two delayed members the longer delay counts. Connections stay open, and clients are not delayed.
+     *
+     * @param roundTrip replaces this member's earlier delay; it should stay well below the election timeout
+     * @throws IllegalArgumentException if {@code roundTrip} is negative
+     */
+    public void delay(Duration roundTrip) {
+        if (roundTrip.isNegative()) {
+            throw new IllegalArgumentException("a delay must be zero or positive, not " + roundTrip);
+        }
+        apart("delay", () -> {
+            running();
+            delays.set(peerUrl(), roundTrip);
+            return this;
+        });
+    }
+
+    /** Ends what {@link #isolate} and {@link #delay} began. */
     public void heal() {
         apart("heal", () -> {
             running().heal();
+            delays.set(peerUrl(), Duration.ZERO);
             return this;
         });
     }
@@ -158,9 +180,11 @@ public final class Member {
         if (run != null) {
             return;
         }
+        delays.set(peerUrl(), Duration.ZERO);
         MemberRun starting = MemberRun.prepare(installation, place);
         try {
             starting.start();
+            starting.follow(delays);
             run = starting;
         } finally {
             if (run == null) {

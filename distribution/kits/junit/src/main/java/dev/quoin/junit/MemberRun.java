@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a member, from its framework's start to its end. Not for several threads at once. */
@@ -66,6 +67,11 @@ final class MemberRun {
         } catch (IOException e) {
             return "";
         }
+    }
+
+    /** Makes the bundle {@code peer} delay the connections that this member opens. */
+    void follow(Delays delays) throws Exception {
+        launched.offer(ToLongFunction.class, delays.from(place.peerUrl()), Map.of("quoin.peer.delay", true));
     }
 
     void isolate() throws Exception {

@@ -3,6 +3,7 @@ package dev.quoin.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -91,6 +92,39 @@ class FaultsTest {
             isolated.heal();
             awaitOwnKeys(isolated, acknowledged);
         }
+    }
+
+    @Test
+    void aDelayedMemberPaysItsRoundTripsUntilItIsHealedOrRestarted() throws Exception {
+        Duration delay = Duration.ofMillis(200);
+        try (Cluster cluster = Cluster.of(3).flags("--election-timeout=2000").start()) {
+            for (Member member : cluster.members()) {
+                try (KeyClient client = KeyClient.of(member)) {
+                    member.delay(delay);
+                    for (int i = 0; i < 5; i++) {
+                        assertThat(timeOfPut(client)).as("a put at %s", member).isGreaterThan(delay);
+                    }
+                    if (member == cluster.member(0)) {
+                        member.restart();
+                    } else {
+                        member.heal();
+                    }
+                    await("a put without the delay", () -> timeOfPut(client).compareTo(delay) < 0);
+                }
+            }
+            Member distant = cluster.followers().get(0);
+            distant.delay(delay);
+            try (KeyClient client = KeyClient.of(cluster.leader())) {
+                await("a put by the near majority", () -> timeOfPut(client).compareTo(delay) < 0);
+            }
+            assertThatThrownBy(() -> distant.delay(delay.negated())).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    private static Duration timeOfPut(KeyClient client) throws Exception {
+        long begun = System.nanoTime();
+        client.put("k");
+        return Duration.ofNanos(System.nanoTime() - begun);
     }
 
     private static Set<String> put(Cluster cluster, String prefix) throws Exception {
