@@ -10,6 +10,7 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 /** The settings of this module's members, and what its tests ask of their processes. */
 public final class Members {
     private static final int ELECTION_MILLIS = 500;
+    private static final List<Server.Kind> THREE = Collections.nCopies(3, Server.Kind.QUOIN);
 
     private Members() {}
 
@@ -40,9 +42,19 @@ public final class Members {
 
     /** Starts three members, and waits until all are ready. */
     public static Cluster startThree(Path directory, Consumer<Server> setUp) throws IOException {
-        Cluster cluster = Cluster.of(
-                        directory, Collections.nCopies(3, Server.Kind.QUOIN), member -> setUp.accept(configure(member)))
-                .start();
+        return start(Cluster.of(directory, THREE, member -> setUp.accept(configure(member))));
+    }
+
+    /** The same, with relays between the members that give them a round-trip time. */
+    public static Cluster startThree(Path directory, Duration roundTrip, Consumer<Server> setUp) throws IOException {
+        Cluster cluster = Cluster.linked(directory, THREE, member -> setUp.accept(configure(member)));
+        cluster.links().roundTrip(roundTrip);
+        cluster.links().forwardRefusals();
+        return start(cluster);
+    }
+
+    private static Cluster start(Cluster cluster) throws IOException {
+        cluster.start();
         try {
             cluster.members().forEach(Server::awaitReady);
             return cluster;

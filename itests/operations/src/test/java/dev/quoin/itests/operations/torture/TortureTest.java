@@ -10,6 +10,7 @@ import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three members under load of every kind, while they are killed, restarted and updated. See the module's README. */
 final class TortureTest {
+    private static final Duration ROUND_TRIP = Duration.ofMillis(4);
+
     @TempDir
     Path directory;
 
@@ -44,6 +47,7 @@ final class TortureTest {
         String[] options = options(plan).toArray(String[]::new);
         try (Cluster cluster = Members.startThree(
                         directory,
+                        ROUND_TRIP,
                         member -> Plugins.install(
                                 member.flags(options)
                                         .variables(
