@@ -6,19 +6,14 @@ import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Server;
-import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -36,6 +31,7 @@ final class Bursts {
     private static final int WATCH_STREAMS = 5_000;
     private static final int LISTS = 20;
     private static final int LISTED_KEYS = 12;
+    private static final int THREADS_MAX = PUTS;
 
     private Bursts() {}
 
@@ -73,9 +69,9 @@ final class Bursts {
         AtomicInteger attempts = new AtomicInteger();
         try (Client client = new Client(member)) {
             String prefix = name + "/" + Calls.retried(client, client::revision) + "/";
-            atOnce(
+            inParallel(
                     count,
-                    () -> Calls.retried(client, () -> {
+                    index -> Calls.retried(client, () -> {
                         String mark = prefix + attempts.incrementAndGet();
                         try {
                             return patient(client)
@@ -106,10 +102,11 @@ final class Bursts {
                 Calls.retried(
                         client, () -> patient(client).put(Calls.put(key, value).build()));
             }
-            atOnce(
+            inParallel(
                     LISTS,
-                    () -> assertThat(Calls.retried(client, () -> patient(client).range(Calls.list("listed/")))
-                                    .getKvsList())
+                    index -> assertThat(
+                                    Calls.retried(client, () -> patient(client).range(Calls.list("listed/")))
+                                            .getKvsList())
                             .hasSize(LISTED_KEYS)
                             .allMatch(pair -> pair.getValue().equals(value)));
         }
@@ -117,45 +114,16 @@ final class Bursts {
 
     /** Each watcher has a stream of its own, and must see one put. */
     static void watchers(Server member) throws IOException {
-        AtomicInteger events = new AtomicInteger();
-        CompletableFuture<Status> failure = new CompletableFuture<>();
-        StreamObserver<WatchResponse> observer = new StreamObserver<>() {
-            @Override
-            public void onNext(WatchResponse response) {
-                events.addAndGet(response.getEventsCount());
-                if (response.getCanceled()) {
-                    failure.complete(Status.CANCELLED.withDescription(response.getCancelReason()));
-                }
-            }
-
-            @Override
-            public void onError(Throwable error) {
-                failure.complete(Status.fromThrowable(error));
-            }
-
-            @Override
-            public void onCompleted() {
-                failure.complete(Status.CANCELLED.withDescription("the stream ended"));
-            }
-        };
+        EventCounter observer = new EventCounter();
         try (Client client = new Client(member)) {
             long first = Calls.retried(client, client::revision) + 1;
             String key = "watched/" + first;
             for (int i = 0; i < WATCH_STREAMS; i++) {
                 client.watches().watch(observer).onNext(Calls.watch(key, first));
             }
-            // A repeated attempt does not write again.
-            TxnRequest create = TxnRequest.newBuilder()
-                    .addCompare(Compare.newBuilder().setKey(Calls.bytes(key)).setVersion(0))
-                    .addSuccess(RequestOp.newBuilder().setRequestPut(Calls.put(key, ByteString.EMPTY)))
-                    .build();
+            TxnRequest create = Calls.create(key, ByteString.EMPTY);
             Calls.retried(client, () -> patient(client).txn(create));
-            Trial.poll(Await.LIMIT, () -> failure.isDone() || events.get() >= WATCH_STREAMS);
-            if (events.get() != WATCH_STREAMS) {
-                throw failure.getNow(Status.DEADLINE_EXCEEDED)
-                        .augmentDescription(events + " events for " + WATCH_STREAMS + " watchers")
-                        .asRuntimeException();
-            }
+            observer.await(WATCH_STREAMS);
         }
     }
 
@@ -163,12 +131,22 @@ final class Bursts {
         return client.keyValues().withDeadlineAfter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static void atOnce(int count, Runnable request) {
-        ExecutorService threads = Executors.newFixedThreadPool(count);
+    @FunctionalInterface
+    interface Task {
+        void run(int index) throws IOException;
+    }
+
+    /** Runs a task for each index below {@code count}, and throws the first failure. */
+    static void inParallel(int count, Task task) {
+        ExecutorService threads = Executors.newFixedThreadPool(Math.min(count, THREADS_MAX));
         try {
             List<Future<?>> calls = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                calls.add(threads.submit(request));
+                int index = i;
+                calls.add(threads.submit(() -> {
+                    task.run(index);
+                    return index;
+                }));
             }
             calls.forEach(Trial::result);
         } finally {

@@ -3,8 +3,11 @@ package dev.quoin.compat.hardship;
 import com.google.protobuf.ByteString;
 import dev.quoin.history.Refusals;
 import dev.quoin.itests.support.Client;
+import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import io.grpc.Status;
@@ -26,6 +29,14 @@ final class Calls {
 
     static PutRequest.Builder put(String key, ByteString value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(value);
+    }
+
+    /** Puts a key only if it is absent, so that a repeated attempt does not write again. */
+    static TxnRequest create(String key, ByteString value) {
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder().setKey(bytes(key)).setVersion(0))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, value)))
+                .build();
     }
 
     static RangeRequest.Builder get(String key) {

@@ -58,7 +58,16 @@ record Row(String trouble, Target target, Setup setup, Script script) {
         add(rows, "pause", Setup.PLAIN, Row::pause, Target.FOLLOWER, Target.LEADER);
         add(rows, "cannot-send", Setup.PLAIN, partition(true), Target.FOLLOWER, Target.LEADER);
         add(rows, "cannot-receive", Setup.PLAIN, partition(false), Target.FOLLOWER, Target.LEADER);
+        for (int millis : List.of(2, 60, 400)) {
+            add(rows, "distance-" + millis + "ms", Setup.PLAIN, distance(millis), Target.ALL);
+        }
+        add(rows, "distance-400ms", Setup.PLAIN, distance(400), Target.FOLLOWER);
+        add(rows, "many-leases", Setup.PLAIN, Row::manyLeases, Target.ALL);
+        add(rows, "slow-readers", Setup.PLAIN, SlowReaders::run, Target.FOLLOWER, Target.LEADER);
         add(rows, "bursts", Setup.PLAIN, Row::bursts, Target.FOLLOWER, Target.LEADER);
+        // The snapshot comes first, while the store holds little more than what the follower misses.
+        add(rows, "slow-link-snapshot", Setup.FREQUENT_SNAPSHOTS, SlowLink.BY_SNAPSHOT::run, Target.FOLLOWER);
+        add(rows, "slow-link-log", Setup.FREQUENT_SNAPSHOTS, SlowLink.BY_LOG::run, Target.FOLLOWER);
         add(rows, "clock-jump", Setup.FAKED_CLOCKS, Row::clockJump, Target.values());
         add(
                 rows,
@@ -118,6 +127,22 @@ record Row(String trouble, Target target, Setup setup, Script script) {
 
     private static Script partition(boolean outbound) {
         return (trial, target) -> trial.stage("one-way partition", target.get(Troubles.oneWayPartition(outbound)));
+    }
+
+    private static Script distance(int millis) {
+        return (trial, target) -> {
+            trial.stage("round trips take " + millis + " ms", target.get(Troubles.distance(millis)));
+            trial.load("300 leases at each member", side -> ManyLeases.keep(side.members(), 300));
+            trial.stage("the leader dies", Troubles::killLeader);
+        };
+    }
+
+    private static void manyLeases(Trial trial, Target target) throws IOException {
+        trial.load("3,000 leases at each member, 2 ms", side -> {
+            target.get(Troubles.distance(2)).on(side);
+            ManyLeases.keep(target.of(side), 3_000);
+        });
+        trial.stage("they expire together", side -> {});
     }
 
     private static void bursts(Trial trial, Target target) {

@@ -32,6 +32,7 @@ final class Side implements Closeable {
         PLAIN,
         VOLUMES,
         FAKED_CLOCKS,
+        FREQUENT_SNAPSHOTS,
         SMALL_QUOTA
     }
 
@@ -70,6 +71,8 @@ final class Side implements Closeable {
                         "FAKETIME_CACHE_DURATION", "1",
                         "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                         "FAKETIME_FORCE_MONOTONIC_FIX", "0"));
+            } else if (setup == Setup.FREQUENT_SNAPSHOTS) {
+                member.flags("--snapshot-count=" + SlowLink.SNAPSHOT_COUNT);
             } else if (setup == Setup.SMALL_QUOTA) {
                 member.flags("--quota-backend-bytes=" + Rewriting.QUOTA_BYTES);
             }
@@ -133,6 +136,10 @@ final class Side implements Closeable {
 
     List<Server> members() {
         return members;
+    }
+
+    List<Server> peersOf(Server member) {
+        return members.stream().filter(peer -> !peer.equals(member)).toList();
     }
 
     Cluster cluster() {

@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Server;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -107,6 +108,16 @@ final class Troubles {
                     links.set((outbound ? member : peer).name(), (outbound ? peer : member).name(), Links.Fate.HELD);
                 }
             }
+            side.endWith(links::heal);
+        };
+    }
+
+    /** Sets the round-trip time between a member and its peers. */
+    static Trouble distance(int millis) {
+        return (side, member) -> {
+            Links links = side.cluster().links();
+            side.peersOf(member)
+                    .forEach(peer -> links.roundTrip(member.name(), peer.name(), Duration.ofMillis(millis)));
             side.endWith(links::heal);
         };
     }
