@@ -22,7 +22,7 @@ class MutationTest {
 
     /** Found by searching with {@code -Dfull}, which prints them: a product that tells another story has others. */
     private static final Map<Mutation, List<Long>> RECORDED = Map.of(
-            Mutation.FORGETS_WHAT_IT_ACKNOWLEDGED, List.of(6L),
+            Mutation.FORGETS_WHAT_IT_ACKNOWLEDGED, List.of(103L),
             Mutation.DOES_NOT_PERSIST_VOTE, List.of(8L, 32L),
             Mutation.RESTORES_OLD_SNAPSHOT, List.of(6L),
             Mutation.TRUNCATES_ONE_TOO_FEW, List.of(13L, 46L),
