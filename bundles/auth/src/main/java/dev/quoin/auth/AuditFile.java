@@ -47,7 +47,8 @@ final class AuditFile implements AuditLog, AutoCloseable {
     private volatile boolean closed;
     private boolean failing;
 
-    private AuditFile(Path file, Clock clock) {
+    /** Does not start the thread; {@link #open} does. */
+    AuditFile(Path file, Clock clock) {
         this.file = file;
         this.clock = clock;
     }
@@ -81,27 +82,32 @@ final class AuditFile implements AuditLog, AutoCloseable {
     private void run() {
         try {
             while (!closed || !queue.isEmpty()) {
-                Event first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
-                if (first != null) {
-                    List<Event> batch = new ArrayList<>(List.of(first));
-                    queue.drainTo(batch);
-                    write(batch);
-                }
+                writeNextBatch();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void write(List<Event> batch) {
-        StringBuilder lines = new StringBuilder();
-        batch.forEach(event -> lines.append(json(event)).append('\n'));
-        long missing = lost.getAndSet(0);
-        if (missing > 0) {
-            lines.append(json(new Event(clock.wallMillis(), "", "AuditLog", "", missing + " records were lost")))
-                    .append('\n');
+    /** Waits briefly for a record, and writes all that are queued. */
+    void writeNextBatch() throws InterruptedException {
+        Event first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        if (first != null) {
+            List<Event> batch = new ArrayList<>(List.of(first));
+            queue.drainTo(batch);
+            write(batch);
         }
+    }
+
+    private void write(List<Event> batch) {
+        long missing = lost.getAndSet(0);
         try {
+            StringBuilder lines = new StringBuilder();
+            batch.forEach(event -> lines.append(json(event)).append('\n'));
+            if (missing > 0) {
+                lines.append(json(new Event(clock.wallMillis(), "", "AuditLog", "", missing + " records were lost")))
+                        .append('\n');
+            }
             append(lines.toString());
             failing = false;
         } catch (IOException | RuntimeException e) {

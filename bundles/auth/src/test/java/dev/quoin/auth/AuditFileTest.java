@@ -43,4 +43,24 @@ class AuditFileTest {
         assertThatThrownBy(() -> AuditFile.open(directory.resolve("missing/audit.log"), new SetClock()))
                 .hasMessageContaining("--auth-audit-log");
     }
+
+    @Test
+    void countsTheRecordsOfFailedBatchesInALaterLine() throws Exception {
+        Path file = directory.resolve("missing/audit.log");
+        SetClock clock = new SetClock();
+        try (AuditFile log = new AuditFile(file, clock)) {
+            log.add("root", "UserAdd", "", "");
+            log.writeNextBatch();
+            Files.createDirectory(directory.resolve("missing"));
+
+            log.add("root", "RoleAdd", "", "");
+            clock.broken = true;
+            log.writeNextBatch();
+            clock.broken = false;
+
+            log.add("root", "AuthEnable", "", "");
+            log.writeNextBatch();
+        }
+        assertThat(Files.readString(file)).hasLineCount(2).containsSubsequence("AuthEnable", "2 records were lost");
+    }
 }

@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
 final class SetClock implements Clock {
     private long millis = 1_800_000_000_000L;
 
+    /** Whether reading the wall clock throws. */
+    boolean broken;
+
     void pass(Duration time) {
         millis += time.toMillis();
     }
@@ -19,6 +22,9 @@ final class SetClock implements Clock {
 
     @Override
     public long wallMillis() {
+        if (broken) {
+            throw new IllegalStateException("injected");
+        }
         return millis;
     }
 }

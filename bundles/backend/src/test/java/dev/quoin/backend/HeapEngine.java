@@ -39,6 +39,7 @@ public final class HeapEngine implements BackendFactory {
     volatile int batchBytesMin = 32 << 10;
     volatile int valueBytesMax = Integer.MAX_VALUE;
     volatile boolean closeFails;
+    volatile Runnable afterClose = () -> {};
     final AtomicInteger syncedBatches = new AtomicInteger();
     final AtomicInteger open = new AtomicInteger();
     final AtomicInteger batches = new AtomicInteger();
@@ -192,6 +193,7 @@ public final class HeapEngine implements BackendFactory {
                 closed = true;
                 open.decrementAndGet();
             }
+            afterClose.run();
             if (closeFails) {
                 throw new BackendException("cannot close");
             }

@@ -95,6 +95,15 @@ final class Prober {
     }
 
     private void probe() {
+        try {
+            sendProbe();
+        } catch (RuntimeException e) {
+            // An exception would cancel the timer.
+            failed(Reasons.of(e));
+        }
+    }
+
+    private void sendProbe() {
         MemberUrl url;
         synchronized (this) {
             url = urls.get(next % urls.size());
@@ -150,6 +159,10 @@ final class Prober {
             drift = driftNanos / 1e9;
             reason = error;
         }
+        if (!closed) {
+            reports = loop.schedule(
+                    this::report, well ? REPORT_SECONDS_HEALTHY : REPORT_SECONDS_UNHEALTHY, TimeUnit.SECONDS);
+        }
         // Without a reason, the first probe is still under way.
         if (!well && reason != null) {
             warn(seconds, reason).log("prober detected unhealthy status");
@@ -158,10 +171,6 @@ final class Prober {
             warn(seconds, reason).addKeyValue("clock-drift", drift + "s").log("prober found high clock drift");
         }
         meters.roundTrip(seconds);
-        if (!closed) {
-            reports = loop.schedule(
-                    this::report, well ? REPORT_SECONDS_HEALTHY : REPORT_SECONDS_UNHEALTHY, TimeUnit.SECONDS);
-        }
     }
 
     private LoggingEventBuilder warn(double seconds, @Nullable String reason) {

@@ -44,6 +44,7 @@ final class ProberTest {
     private final List<String> asked = new ArrayList<>();
     private final List<String> observed = new ArrayList<>();
     private CompletableFuture<PeerResponse> answer = answer(200, "");
+    private boolean throwing;
 
     @BeforeEach
     void start() throws Exception {
@@ -103,10 +104,27 @@ final class ProberTest {
         assertThat(asked).containsExactly(FIRST + PATH, SECOND + PATH, FIRST + PATH, SECOND + PATH, SECOND + PATH);
     }
 
+    @Test
+    void probesAndReportsGoOnAfterTheyHaveThrown() {
+        throwing = true;
+        pass(5);
+        throwing = false;
+        pass(5);
+        assertThat(asked).containsExactly(FIRST + PATH, SECOND + PATH);
+        assertThat(observed).hasSize(1);
+    }
+
     private CompletableFuture<PeerResponse> ask(PeerRequest request) {
         asked.add(request.peerUrl() + request.path());
         clock.advance(TimeUnit.MILLISECONDS.toNanos(ROUND_TRIP_MILLIS));
+        throwIfWanted();
         return answer;
+    }
+
+    private void throwIfWanted() {
+        if (throwing) {
+            throw new IllegalStateException("injected");
+        }
     }
 
     private static CompletableFuture<PeerResponse> answer(int status, String body) {
@@ -134,7 +152,10 @@ final class ProberTest {
 
         @Override
         public Histogram histogram(String name, String help, double[] bounds, String... labels) {
-            return value -> observed.add(name + " " + String.join(" ", labels) + " " + value);
+            return value -> {
+                throwIfWanted();
+                observed.add(name + " " + String.join(" ", labels) + " " + value);
+            };
         }
     }
 }

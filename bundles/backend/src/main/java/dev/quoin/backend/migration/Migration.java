@@ -98,8 +98,8 @@ public final class Migration implements StoreMove {
                     Step end = run();
                     try {
                         whenEnded.run();
-                        report.step(end);
                     } finally {
+                        report.step(end);
                         ended.complete(report.latest());
                         notified.complete(null);
                     }

@@ -22,6 +22,8 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Charges the gRPC streams of one connection to the memory budget, whichever service they call, and ends those whose
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ChargedStreams extends Http2FrameListenerDecorator {
     static final int TICK_MILLIS = 1_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(ChargedStreams.class);
     private static final int HEADER_OVERHEAD_BYTES = 16;
 
     final Http2ConnectionHandler handler;
@@ -207,6 +210,12 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
             });
         } catch (Http2Exception e) {
             channel.pipeline().fireExceptionCaught(e);
+        } catch (RuntimeException e) {
+            // Its streams might never be checked again, and would keep their memory.
+            LOG.warn("failed to check the streams of {}; closing the connection", channel.remoteAddress(), e);
+            // From the head of the pipeline, because the HTTP/2 handler would wait for the streams to end.
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            var unused = first == null ? channel.close() : first.close();
         }
     }
 

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -52,7 +54,7 @@ final class LogBackups {
         Files.move(file, backup(at, ""));
     }
 
-    /** Deletes the backups that are too many or too old, and compresses the others. */
+    /** Deletes the backups that are too many or too old, and compresses the others. An error is thrown after all were tried. */
     void clean() throws IOException {
         Set<Instant> newestFirst = new TreeSet<>(Comparator.reverseOrder());
         try (Stream<Path> siblings = Files.list(Objects.requireNonNull(file.getParent()))) {
@@ -65,15 +67,34 @@ final class LogBackups {
         }
         Instant oldest = clock.instant().minus(Duration.ofDays(rotation.maxAgeDays()));
         int seen = 0;
+        List<Instant> kept = new ArrayList<>();
+        IOException failure = null;
         for (Instant at : newestFirst) {
             seen++;
             if ((rotation.maxBackups() > 0 && seen > rotation.maxBackups())
                     || (rotation.maxAgeDays() > 0 && at.isBefore(oldest))) {
-                Files.deleteIfExists(backup(at, ""));
-                Files.deleteIfExists(backup(at, GZ));
-            } else if (rotation.compress() && Files.exists(backup(at, ""))) {
-                compress(backup(at, ""), backup(at, GZ));
+                try {
+                    Files.deleteIfExists(backup(at, ""));
+                    Files.deleteIfExists(backup(at, GZ));
+                } catch (IOException e) {
+                    failure = e;
+                }
+            } else {
+                kept.add(at);
             }
+        }
+        // Compression comes last, because on a full disk it needs the space of the deleted files.
+        for (Instant at : kept) {
+            if (rotation.compress() && Files.exists(backup(at, ""))) {
+                try {
+                    compress(backup(at, ""), backup(at, GZ));
+                } catch (IOException e) {
+                    failure = e;
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quoin.lib.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,6 +79,44 @@ class RotatingFileTest {
         try (InputStream in = new GZIPInputStream(Files.newInputStream(directory.resolve(names().get(1))))) {
             assertThat(in).hasContent("etcd.log");
         }
+    }
+
+    @Test
+    void backupsThatCannotBeCompressedOrDeletedHoldUpNoOthers() throws IOException {
+        for (int day = 1; day <= 4; day++) {
+            Files.writeString(backup(day, ""), "line");
+        }
+        Path blocksCompression = Files.createDirectories(backup(4, ".gz").resolve("obstacle"));
+        Path blocksDeletion = Files.createDirectories(backup(2, ".gz").resolve("obstacle"));
+        LogBackups backups =
+                new LogBackups(directory.resolve("etcd.log"), new LogRotation(100, 0, 2, true, true), CLOCK);
+        assertThatThrownBy(backups::clean).isInstanceOf(IOException.class);
+        assertThat(backup(1, "")).doesNotExist();
+        assertThat(backup(3, ".gz")).exists();
+        assertThat(backup(4, "")).hasContent("line");
+
+        Files.delete(blocksCompression);
+        Files.delete(blocksDeletion);
+        backups.clean();
+        assertThat(names()).map(directory::resolve).containsExactly(backup(3, ".gz"), backup(4, ".gz"));
+    }
+
+    @Test
+    void linesGoToTheOldFileUntilANewOneCanBeOpened() throws IOException {
+        Path log = directory.resolve("etcd.log");
+        try (RotatingFile file = new RotatingFile(log, new LogRotation(100, 0, 0, false, false), CLOCK)) {
+            Files.move(log, directory.resolve("moved"));
+            Files.createDirectory(log);
+            assertThatThrownBy(() -> file.write("during\n".getBytes(UTF_8))).isInstanceOf(IOException.class);
+            Files.delete(log);
+            file.write("after\n".getBytes(UTF_8));
+        }
+        assertThat(directory.resolve("moved")).hasContent("during");
+        assertThat(log).hasContent("after");
+    }
+
+    private Path backup(int day, String suffix) {
+        return directory.resolve("etcd-2026-03-0" + day + "T00-00-00.000.log" + suffix);
     }
 
     private List<String> names() throws IOException {

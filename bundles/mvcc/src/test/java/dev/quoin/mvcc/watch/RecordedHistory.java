@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class RecordedHistory implements History {
     private long revision = 1;
     private long compactRevision = -1;
     private int reads;
+    private Set<Integer> failingReads = Set.of();
 
     /** Writes one revision: {@code null} values delete. */
     synchronized List<KeyValue> write(Map<String, @Nullable String> changes) {
@@ -66,6 +68,11 @@ final class RecordedHistory implements History {
         return List.copyOf(log);
     }
 
+    /** Lets the reads with these numbers, counted from 1, throw after they have added a revision. */
+    synchronized void failReads(Integer... numbers) {
+        failingReads = Set.of(numbers);
+    }
+
     synchronized int reads() {
         return reads;
     }
@@ -91,6 +98,9 @@ final class RecordedHistory implements History {
         for (Map.Entry<Long, List<Event>> of :
                 revisions.subMap(fromRevision, true, toRevision, true).entrySet()) {
             of.getValue().forEach(eventBatch::add);
+            if (failingReads.contains(reads)) {
+                throw new IllegalStateException("injected");
+            }
             if (eventBatch.full()) {
                 return of.getKey();
             }

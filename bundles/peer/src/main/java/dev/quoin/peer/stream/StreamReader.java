@@ -100,8 +100,11 @@ public final class StreamReader {
                         absence.connected(type);
                         ask(connected, url);
                     } else {
-                        absence.failed(type, Reasons.refused(failure), picker.size());
-                        refused(url, Reasons.of(failure));
+                        try {
+                            absence.failed(type, Reasons.refused(failure), picker.size());
+                        } finally {
+                            refused(url, Reasons.of(failure));
+                        }
                     }
                 }));
     }
@@ -164,6 +167,7 @@ public final class StreamReader {
 
     private void lost(boolean quietly, String reason) {
         channel = null;
+        redial();
         if (!closed) {
             LOG.atWarn()
                     .addKeyValue("stream-reader-type", type.title())
@@ -175,18 +179,18 @@ public final class StreamReader {
                 status.deactivate(type.title(), "read", reason);
             }
         }
-        redial();
     }
 
     private void refused(MemberUrl url, String reason) {
         channel = null;
+        redial();
         picker.unreachable(url);
         if (!closed) {
             status.deactivate(type.title(), "dial", reason);
         }
-        redial();
     }
 
+    /** Schedules the next attempt. Callers do this first, so that an exception cannot end the attempts. */
     private void redial() {
         if (closed || loop.isShuttingDown()) {
             return;
