@@ -10,6 +10,7 @@ import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.ApplyTimes;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
@@ -99,6 +100,7 @@ final class RequestPath {
     private final QuoinHandlers quoinHandlers;
     private final Membership membership;
     private final RaftLoop loop;
+    private final AppliedIndex applied;
 
     /** How this member reaches the others. */
     record PeerAccess(PeerTransport transport, PeerRequests requests, AppendTraffic traffic) {}
@@ -116,6 +118,7 @@ final class RequestPath {
             PeerAccess peers) {
         this.membership = state.membership();
         this.loop = loop;
+        this.applied = state.applied();
         Supplier<MvccStore> store = state::keyValues;
         Clock clock = dependencies.clock();
         Meters meters = dependencies.meters();
@@ -287,6 +290,7 @@ final class RequestPath {
     /** Fails the pending proposals, whose outcome is unknown, and closes the pools. Call it after the executors have stopped. */
     void close() {
         proposals.stopped();
+        applied.close();
         auth.close();
         filter.close();
         releases.retain(id -> false);

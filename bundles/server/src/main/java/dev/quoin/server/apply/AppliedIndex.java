@@ -6,10 +6,11 @@ import java.util.List;
 /** The index of the last applied entry, and the tasks that wait for a higher one. */
 public final class AppliedIndex {
 
-    private record Waiter(long index, Runnable task) {}
+    private record Waiter(long index, Runnable task, Runnable abandoned) {}
 
     private final List<Waiter> waiters = new ArrayList<>();
     private volatile long index;
+    private boolean closed;
 
     public AppliedIndex(long index) {
         this.index = index;
@@ -21,13 +22,29 @@ public final class AppliedIndex {
 
     /** Runs a task once the index is reached: now, or later on the apply thread. */
     public void whenReached(long wanted, Runnable task) {
+        whenReached(wanted, task, () -> {});
+    }
+
+    /** Runs {@code task} once the index is reached, or {@code abandoned} if the member stops before that. */
+    public void whenReached(long wanted, Runnable task, Runnable abandoned) {
         synchronized (waiters) {
-            if (index < wanted) {
-                waiters.add(new Waiter(wanted, task));
+            if (index < wanted && !closed) {
+                waiters.add(new Waiter(wanted, task, abandoned));
                 return;
             }
         }
-        task.run();
+        (index < wanted ? abandoned : task).run();
+    }
+
+    /** Ends all waits, because no further entry will be applied. A request that is never answered would keep its memory charge. */
+    public void close() {
+        List<Waiter> ended;
+        synchronized (waiters) {
+            closed = true;
+            ended = List.copyOf(waiters);
+            waiters.clear();
+        }
+        ended.forEach(waiter -> waiter.abandoned().run());
     }
 
     /** Sets the index, and runs the tasks that waited for it. The apply thread. */

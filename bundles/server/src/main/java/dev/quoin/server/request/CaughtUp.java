@@ -44,15 +44,17 @@ public final class CaughtUp {
             return;
         }
         AtomicBoolean decided = new AtomicBoolean();
-        applied.whenReached(committed, () -> {
-            if (decided.compareAndSet(false, true)) {
-                caughtUp.run();
-            }
-        });
-        ticker.after(WAIT_MILLIS, () -> {
+        Runnable giveUp = () -> {
             if (decided.compareAndSet(false, true)) {
                 late.run();
             }
-        });
+        };
+        Runnable proceed = () -> {
+            if (decided.compareAndSet(false, true)) {
+                caughtUp.run();
+            }
+        };
+        applied.whenReached(committed, proceed, giveUp);
+        ticker.after(WAIT_MILLIS, giveUp);
     }
 }

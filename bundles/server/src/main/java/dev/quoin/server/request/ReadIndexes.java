@@ -120,7 +120,10 @@ public final class ReadIndexes {
             confirmedAttempts = attempts;
             next();
         }
-        applied.whenReached(state.index(), () -> answered.forEach(read -> read.accept(null)));
+        applied.whenReached(
+                state.index(),
+                () -> answered.forEach(read -> read.accept(null)),
+                () -> fail(answered, EtcdError.STOPPED));
     }
 
     /**
@@ -175,6 +178,10 @@ public final class ReadIndexes {
             failed = asked;
             next();
         }
+        fail(failed, error);
+    }
+
+    private static void fail(List<Consumer<@Nullable MemberException>> failed, EtcdError error) {
         MemberException failure = new MemberException(error);
         failed.forEach(read -> read.accept(failure));
     }

@@ -26,13 +26,9 @@ class ReadIndexesTest {
     private final CountedMeters meters = new CountedMeters();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final List<String> answers = new ArrayList<>();
-    private final ReadIndexes reads = new ReadIndexes(
-            scripted.loop,
-            new AppliedIndex(APPLIED),
-            new RequestIds(ScriptedLoop.ID, 0),
-            clock,
-            TIMEOUT_MILLIS,
-            meters);
+    private final AppliedIndex applied = new AppliedIndex(APPLIED);
+    private final ReadIndexes reads =
+            new ReadIndexes(scripted.loop, applied, new RequestIds(ScriptedLoop.ID, 0), clock, TIMEOUT_MILLIS, meters);
 
     @AfterEach
     void close() throws IOException {
@@ -51,6 +47,14 @@ class ReadIndexesTest {
         confirm(questions().get(1), APPLIED);
         assertThat(answers).containsExactly("a ok", "b ok", "c ok");
         assertThat(questions()).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void failsAConfirmedReadIfTheMemberStopsBeforeItsIndexIsApplied() throws Exception {
+        read("a");
+        confirm(questions().get(0), APPLIED + 1);
+        applied.close();
+        assertThat(answers).containsExactly("a etcdserver: server stopped");
     }
 
     @Test
