@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes Xodus's files. Xodus's own writer syncs through a channel, which an interrupted thread closes, and then takes
  * the sync for done. This one uses calls that no interrupt reaches, and reports every failure; after a failed sync it is
- * unknown what is durable, so it refuses all that follows.
+ * unknown what is durable, so it refuses all that follows. After a failed write it refuses further writes.
  */
 class LogFileWriter extends AbstractDataWriter {
 
@@ -33,6 +33,7 @@ class LogFileWriter extends AbstractDataWriter {
 
     private @Nullable Block block;
     private @Nullable IOException failedSync;
+    private volatile @Nullable IOException failedWrite;
     private boolean unsynced;
     private boolean lockRefused;
 
@@ -47,11 +48,14 @@ class LogFileWriter extends AbstractDataWriter {
         if (open == null || written == null) {
             throw new ExodusException("no file is open to write to");
         }
+        checkWrites();
         checkSyncs();
         try {
             unsynced = true;
             writeTo(open, bytes, offset, length);
         } catch (IOException e) {
+            // Xodus's cleaner swallows the exception, and leaves a log that does not match its files.
+            failedWrite = e;
             throw failure("cannot write to " + written, e);
         }
         return written;
@@ -78,6 +82,19 @@ class LogFileWriter extends AbstractDataWriter {
             return new OutOfDiskSpaceException(e);
         }
         return new ExodusException(what + ": " + message, e);
+    }
+
+    /** Whether a write has failed, on any thread. */
+    boolean writeFailed() {
+        return failedWrite != null;
+    }
+
+    /** Throws if a write has failed, on any thread. */
+    void checkWrites() {
+        IOException cause = failedWrite;
+        if (cause != null) {
+            throw failure("an earlier write failed", cause);
+        }
     }
 
     private void checkSyncs() {

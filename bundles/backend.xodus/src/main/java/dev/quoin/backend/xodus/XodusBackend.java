@@ -147,6 +147,7 @@ final class XodusBackend implements Backend {
     public void apply(WriteBatch batch, Durability durability) throws BackendException {
         check();
         try {
+            writer.checkWrites();
             cleaner.wake();
             // Exclusive, so that it never has to be made again because the cleaner committed in between.
             Transaction transaction = environment.beginExclusiveTransaction();
@@ -245,7 +246,7 @@ final class XodusBackend implements Backend {
 
     @Override
     public void reclaim() {
-        if (!closed) {
+        if (!closed && !writer.writeFailed()) {
             cleaner.wake();
         }
     }
@@ -261,6 +262,11 @@ final class XodusBackend implements Backend {
         }
         closed = true;
         try {
+            if (writer.writeFailed()) {
+                failed = true;
+                // Otherwise Xodus saves the cleaner's statistics, in a transaction that may never get its turn.
+                environment.getEnvironmentConfig().setGcEnabled(false);
+            }
             environment.close();
         } catch (RuntimeException e) {
             // Open files would keep their space on the disk after they are deleted.
