@@ -71,7 +71,9 @@ final class ManyLeases implements StreamObserver<LeaseKeepAliveResponse> {
                     Calls.retried(client, () -> client.keyValues().range(keys)).getCount();
             if (left != count) {
                 throw Status.NOT_FOUND
-                        .withDescription(left + " of " + count + " leases are left at " + member + "; the client was up to " + TimeUnit.NANOSECONDS.toMillis(lateNanos.get()) + " ms late")
+                        .withDescription(
+                                left + " of " + count + " leases are left at " + member + "; the client was up to "
+                                        + TimeUnit.NANOSECONDS.toMillis(lateNanos.get()) + " ms late")
                         .asRuntimeException();
             }
         } finally {
