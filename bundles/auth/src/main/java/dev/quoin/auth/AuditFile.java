@@ -21,15 +21,16 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Appends audit records to a file, one JSON object a line, on a thread of its own. The file is reopened for each batch, so
  * it can be rotated by renaming. Requests never wait for it: records that do not fit the queue, or cannot be written, are
- * counted in a later line.
+ * counted in a later line. A line that a failed write or a crash has left incomplete is ended before the next record.
  */
-final class AuditFile implements AuditLog, AutoCloseable {
+class AuditFile implements AuditLog, AutoCloseable {
     static final int QUEUED_MAX = 20_000;
     static final int FIELD_CHARS_MAX = 1_024;
 
@@ -46,6 +47,7 @@ final class AuditFile implements AuditLog, AutoCloseable {
     private final Thread writer = new Thread(this::run, "quoin-audit");
     private volatile boolean closed;
     private boolean failing;
+    private boolean stoppedInsideLine;
 
     /** Does not start the thread; {@link #open} does. */
     AuditFile(Path file, Clock clock) {
@@ -56,7 +58,7 @@ final class AuditFile implements AuditLog, AutoCloseable {
     static AuditFile open(Path file, Clock clock) throws IOException {
         AuditFile log = new AuditFile(file, clock);
         try {
-            log.append("");
+            log.append(ByteBuffer.allocate(0));
         } catch (IOException e) {
             throw new IOException(
                     "--auth-audit-log: cannot write " + file + " ("
@@ -101,6 +103,7 @@ final class AuditFile implements AuditLog, AutoCloseable {
 
     private void write(List<Event> batch) {
         long missing = lost.getAndSet(0);
+        ByteBuffer bytes = ByteBuffer.allocate(0);
         try {
             StringBuilder lines = new StringBuilder();
             batch.forEach(event -> lines.append(json(event)).append('\n'));
@@ -108,15 +111,25 @@ final class AuditFile implements AuditLog, AutoCloseable {
                 lines.append(json(new Event(clock.wallMillis(), "", "AuditLog", "", missing + " records were lost")))
                         .append('\n');
             }
-            append(lines.toString());
+            bytes = UTF_8.encode(lines.toString());
+            append(bytes);
             failing = false;
         } catch (IOException | RuntimeException e) {
-            lost.addAndGet(missing + batch.size());
+            // If only closing the file failed, it is unknown what was stored.
+            int written = bytes.hasRemaining() ? completeRecords(bytes) : 0;
+            lost.addAndGet(written > batch.size() ? 0 : missing + batch.size() - written);
             if (!failing) {
                 failing = true;
                 LOG.atError().addKeyValue("path", file).setCause(e).log("failed to write the audit log");
             }
         }
+    }
+
+    /** Counts the records before the buffer's position, including one that lacks only its newline. */
+    private static int completeRecords(ByteBuffer bytes) {
+        return (int) IntStream.rangeClosed(0, bytes.position())
+                .filter(i -> bytes.get(i) == '\n')
+                .count();
     }
 
     private static JsonObject json(Event event) {
@@ -129,7 +142,7 @@ final class AuditFile implements AuditLog, AutoCloseable {
         return json;
     }
 
-    private void append(String lines) throws IOException {
+    private void append(ByteBuffer bytes) throws IOException {
         FileAttribute<?>[] ownerOnly =
                 file.getFileSystem().supportedFileAttributeViews().contains("posix")
                         ? new FileAttribute<?>[] {
@@ -138,10 +151,37 @@ final class AuditFile implements AuditLog, AutoCloseable {
                         : new FileAttribute<?>[0];
         try (SeekableByteChannel out =
                 Files.newByteChannel(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), ownerOnly)) {
-            ByteBuffer bytes = UTF_8.encode(lines);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
+            if (bytes.hasRemaining() && endsInsideLine()) {
+                writeFully(out, UTF_8.encode("\n"));
             }
+            writeFully(out, bytes);
+        }
+    }
+
+    private void writeFully(SeekableByteChannel out, ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            if (writeSome(out, bytes) > 0) {
+                stoppedInsideLine = bytes.get(bytes.position() - 1) != '\n';
+            }
+        }
+    }
+
+    /** Tests override this to fill the disk. */
+    int writeSome(SeekableByteChannel out, ByteBuffer bytes) throws IOException {
+        return out.write(bytes);
+    }
+
+    /** Reads the last byte, because the file may have been rotated, or written by an earlier process. */
+    private boolean endsInsideLine() {
+        if (!Files.isRegularFile(file)) {
+            return stoppedInsideLine;
+        }
+        try (SeekableByteChannel in = Files.newByteChannel(file)) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            return in.position(Math.max(0, in.size() - 1)).read(last) == 1 && last.get(0) != '\n';
+        } catch (IOException e) {
+            // The member may be allowed to write the file but not to read it.
+            return stoppedInsideLine;
         }
     }
 

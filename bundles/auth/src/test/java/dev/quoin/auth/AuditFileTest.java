@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuditFileTest {
     @TempDir
@@ -62,5 +67,52 @@ class AuditFileTest {
             log.writeNextBatch();
         }
         assertThat(Files.readString(file)).hasLineCount(2).containsSubsequence("AuthEnable", "2 records were lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1,0", "0,0", "10,10"})
+    void aPartialWriteDamagesNoOtherRecord(int bytesAfterFirstLine, int tornBytes) throws Exception {
+        Path file = directory.resolve("audit.log");
+        AtomicInteger room = new AtomicInteger(line("A").length() + bytesAfterFirstLine);
+        try (AuditFile log = withRoom(file, room)) {
+            log.add("", "A", "", "");
+            log.add("", "B", "", "");
+            log.writeNextBatch();
+            log.add("", "C", "", "");
+            log.writeNextBatch();
+            room.set(Integer.MAX_VALUE);
+            log.add("", "D", "", "");
+            log.writeNextBatch();
+        }
+        String torn = tornBytes == 0 ? "" : line("B").substring(0, tornBytes) + "\n";
+        assertThat(Files.readString(file))
+                .isEqualTo(line("A") + torn + line("D") + line("AuditLog").replace("ok", "2 records were lost"));
+    }
+
+    @Test
+    void endsTheIncompleteLineOfAnEarlierProcess() throws Exception {
+        Path file = Files.writeString(directory.resolve("audit.log"), "{\"ts");
+        try (AuditFile log = new AuditFile(file, new SetClock())) {
+            log.add("", "A", "", "");
+            log.writeNextBatch();
+        }
+        assertThat(Files.readString(file)).isEqualTo("{\"ts\n" + line("A"));
+    }
+
+    private static String line(String action) {
+        return "{\"ts\":\"2027-01-15T08:00:00Z\",\"user\":\"\",\"action\":\"" + action
+                + "\",\"target\":\"\",\"result\":\"ok\"}\n";
+    }
+
+    private static AuditFile withRoom(Path file, AtomicInteger room) {
+        return new AuditFile(file, new SetClock()) {
+            @Override
+            int writeSome(SeekableByteChannel out, ByteBuffer bytes) throws IOException {
+                if (room.getAndDecrement() <= 0) {
+                    throw new IOException("No space left on device");
+                }
+                return out.write(ByteBuffer.wrap(new byte[] {bytes.get()}));
+            }
+        };
     }
 }

@@ -122,6 +122,26 @@ class JwtTokensTest {
         assertThat(owner(open(verifying), tokens.sign("u", 1))).isNotNull();
     }
 
+    @Test
+    void reloadsTheKeyAfterItsFileCouldNotBeRead() throws Exception {
+        Path file = Files.writeString(directory.resolve("secret"), "first");
+        String options = "sign-method=HS256,priv-key=" + file;
+        Tokens tokens = open(options + ",ttl=1m");
+        String old = open(options + ",ttl=100h").sign("old", 1);
+        tokens.verify(old);
+
+        Files.delete(file);
+        tokens.reloadKeys();
+        clock.pass(Duration.ofMinutes(1));
+        assertThat(tokens.identify(old, 1)).isNotNull();
+
+        Files.writeString(file, "second");
+        tokens.reloadKeys();
+        clock.pass(Duration.ofMinutes(1));
+        assertThat(tokens.identify(old, 1)).isNull();
+        assertThat(owner(tokens, open(options).sign("new", 1))).isNotNull();
+    }
+
     @Seeded
     void aDamagedTokenIdentifiesNoOtherUser(long seed) throws Exception {
         Tokens tokens = open("sign-method=HS256,priv-key=" + KEYS.resolve("hmac.key"));
