@@ -108,6 +108,24 @@ final class StoreTransferTest {
         assertThat(disk.list(AWAY)).noneMatch(name -> name.endsWith(".snap.store"));
     }
 
+    @Test
+    void aFailedInstallationStopsTheMemberAndItCatchesUpAfterARestart() throws Exception {
+        answer(PairsFiles.FORMAT);
+        startThree();
+        WiredMember away = away();
+        backends.get("c").failOneActivation();
+        network.isolate(away.id(), false);
+        assertThat(away.fatal.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasStackTraceContaining("injected");
+        assertThat(away.get("k19")).isNull();
+        away.close();
+        members.remove(away);
+
+        WiredMember restarted = start("c", away.disk, backends.get("c").copy());
+        members.add(restarted);
+        await(() -> hasAll(restarted));
+        assertThat(restarted.get("k19")).isEqualTo("v199");
+    }
+
     /** What had been received, once more: the member that took it over has removed it. */
     private void receive(CrashableDisk disk) throws Exception {
         ReceivedDatabases received =

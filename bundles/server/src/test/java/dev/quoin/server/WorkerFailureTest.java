@@ -89,6 +89,19 @@ final class WorkerFailureTest {
         assertThat(alone.fatal.get(60, TimeUnit.SECONDS)).hasMessage("injected");
     }
 
+    @Test
+    void theNextPurgeDeletesWhatAFailedOneHasLeft() throws Exception {
+        Path leftover = Path.of("/a/member/snap/0000000000000001-0000000000000001.snap.tmp");
+        CompletableFuture<Boolean> failed = alone.stalling.failOneDeletion(leftover);
+        alone.disk.create(leftover).close();
+        alone.member.consensus.snapshots().purgeSoon();
+        failed.get(60, TimeUnit.SECONDS);
+
+        alone.member.consensus.snapshots().purgeSoon();
+        Await.until("the second purge", () -> !alone.disk.exists(leftover));
+        assertThat(alone.fatal).isNotDone();
+    }
+
     /** Asks for a checkpoint, and returns when its first scan of the store has thrown {@code failure}. */
     private void failOneCheckpoint(Throwable failure) throws Exception {
         CompletableFuture<Boolean> thrown = new CompletableFuture<>();

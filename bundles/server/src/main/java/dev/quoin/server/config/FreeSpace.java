@@ -14,24 +14,29 @@ public final class FreeSpace implements LongSupplier {
     private final Disk disk;
     private final DataDirectory directory;
     private boolean warned;
+    private long usable = Long.MAX_VALUE;
 
     public FreeSpace(Disk disk, DataDirectory directory) {
         this.disk = disk;
         this.directory = directory;
     }
 
-    /** {@link Long#MAX_VALUE} if the file system does not answer: that is no reason to refuse a write. */
+    /**
+     * After one failed reading, returns the previous value, so that a full disk keeps its alarm. After more in a row, returns
+     * {@link Long#MAX_VALUE}: a file system that does not answer is no reason to refuse a write.
+     */
     @Override
     public long getAsLong() {
         try {
-            long usable = Math.min(disk.usableBytes(directory.wal()), disk.usableBytes(directory.snap()));
+            usable = Math.min(disk.usableBytes(directory.wal()), disk.usableBytes(directory.snap()));
             warned = false;
             return usable;
         } catch (IOException e) {
             if (!warned) {
                 LOG.atWarn().setCause(e).log("cannot read the free disk space");
+                warned = true;
+                return usable;
             }
-            warned = true;
             return Long.MAX_VALUE;
         }
     }

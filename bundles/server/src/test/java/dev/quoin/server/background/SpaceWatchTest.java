@@ -2,9 +2,13 @@ package dev.quoin.server.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.Outcome;
+import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.ManualClock;
@@ -13,6 +17,9 @@ import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.request.NoSpaceAlarm;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +38,12 @@ class SpaceWatchTest {
     private final SpaceWatch watch = watch(true, meters);
 
     private SpaceWatch watch(boolean diskAlarm, CountedMeters gauges) {
+        return watch(() -> free, diskAlarm, gauges);
+    }
+
+    private SpaceWatch watch(LongSupplier freeBytes, boolean diskAlarm, CountedMeters gauges) {
         return new SpaceWatch(
-                () -> free,
+                freeBytes,
                 diskAlarm,
                 () -> written,
                 null,
@@ -100,5 +111,37 @@ class SpaceWatchTest {
         assertThat(scripted.proposed())
                 .hasSize(2)
                 .allMatch(request -> request.getAlarm().getAlarm() == AlarmType.NOSPACE);
+    }
+
+    @Test
+    void raisesTheAlarmOnceTheFreeSpaceCanBeReadAgain() throws Exception {
+        AtomicBoolean failing = new AtomicBoolean(true);
+        ForwardingDisk disk = new ForwardingDisk(new CrashableDisk()) {
+            @Override
+            public long usableBytes(Path path) throws IOException {
+                if (failing.getAndSet(false)) {
+                    throw new IOException("injected");
+                }
+                return free;
+            }
+        };
+        SpaceWatch overDisk =
+                watch(new FreeSpace(disk, DataDirectory.of(Path.of("/a"), "")), true, new CountedMeters());
+        overDisk.run();
+        assertThat(scripted.proposed()).isEmpty();
+        overDisk.run();
+        assertThat(scripted.proposed()).hasSize(1);
+
+        failing.set(true);
+        overDisk.run();
+        assertThat(conditions.page())
+                .as("one failed reading does not free the disk")
+                .isEqualTo("LOW_SPACE\n");
+
+        failing.set(true);
+        overDisk.run();
+        assertThat(conditions.page())
+                .as("a lasting failure does not refuse writes")
+                .doesNotContain("LOW_SPACE");
     }
 }
