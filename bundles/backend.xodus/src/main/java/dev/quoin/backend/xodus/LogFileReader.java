@@ -18,7 +18,7 @@ import jetbrains.exodus.log.LogUtil;
  * owner of its open database changes; Xodus's own reader opens a file again for each concurrent read. No interrupt reaches these
  * calls. Any thread.
  */
-final class LogFileReader implements DataReader {
+class LogFileReader implements DataReader {
 
     private final FileDataReader listing;
     private final Map<Long, RandomAccessFile> open = new ConcurrentHashMap<>();

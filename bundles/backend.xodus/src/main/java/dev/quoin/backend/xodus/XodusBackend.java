@@ -8,6 +8,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,9 +77,15 @@ final class XodusBackend implements Backend {
     }
 
     static XodusBackend open(Path directory, Function<LogFileReader, LogFileWriter> writing) throws BackendException {
+        return open(directory, LogFileReader::new, writing);
+    }
+
+    static XodusBackend open(
+            Path directory, Function<File, LogFileReader> reading, Function<LogFileReader, LogFileWriter> writing)
+            throws BackendException {
         StoreProperties properties = StoreProperties.read(directory);
         readNewestFile(directory);
-        LogFileReader reader = new LogFileReader(directory.toFile());
+        LogFileReader reader = reading.apply(directory.toFile());
         LogFileWriter writer = writing.apply(reader);
         EnvironmentImpl environment = null;
         boolean opened = false;

@@ -10,14 +10,19 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.backend.contract.ContractBatch;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.io.RemoveBlockType;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,43 +32,80 @@ import org.junit.jupiter.api.io.TempDir;
 class CleanerFailureTest {
     private static final int MIB = 1 << 20;
     private static final int VALUE_BYTES = MIB / 16;
-    private static final int KEYS = 64 * MIB / VALUE_BYTES;
+
+    /** Twice Xodus's cache, so that the cleaner has to read from the files. */
+    private int keys = 8 * MIB / VALUE_BYTES;
 
     private final AtomicBoolean injected = new AtomicBoolean();
 
+    @TempDir
+    private Path root;
+
+    @BeforeEach
+    void useSmallFiles() throws BackendException {
+        new StoreProperties(512, true).write(root);
+    }
+
     @Test
-    void aFailedWriteFailsTheNextCommitAndLosesNothing(@TempDir Path root) throws BackendException {
+    void aFailedWriteFailsTheNextCommitAndLosesNothing() throws BackendException {
         try (Backend backend = XodusBackend.open(root, reader -> new FailingWriter(reader, "write"))) {
             cleanUntilItFails(backend);
             assertThatThrownBy(() -> commit(backend)).hasStackTraceContaining("injected");
         }
-        assertIntact(root);
+        assertIntact();
     }
 
     @Test
-    void theCleanerGoesOnAfterAFileCouldNotBeRemoved(@TempDir Path root) throws BackendException {
+    void theCleanerGoesOnAfterAFileCouldNotBeRemoved() throws BackendException {
         try (Backend backend = XodusBackend.open(root, reader -> new FailingWriter(reader, "remove"))) {
             cleanUntilItFails(backend);
-            await().forever().pollInSameThread().until(() -> {
-                commit(backend);
-                return backend.sizeOnDisk() < 48 * MIB;
-            });
+            commitUntilCleaned(backend);
         }
-        assertIntact(root);
+        assertIntact();
+    }
+
+    @Test
+    void theCleanerGoesOnAfterAFailedReadInItsScan() throws BackendException {
+        assertSurvivesFailedReadIn("cleanSingleFile");
+    }
+
+    /** The commit reads the live values again only if a file is larger than the cache. */
+    @Test
+    @Tag("long")
+    void theCleanerGoesOnAfterAFailedReadInItsCommit() throws BackendException {
+        new StoreProperties(8_192, true).write(root);
+        keys = 64 * MIB / VALUE_BYTES;
+        assertSurvivesFailedReadIn("doCommit");
+    }
+
+    private void assertSurvivesFailedReadIn(String failing) throws BackendException {
+        try (Backend backend =
+                XodusBackend.open(root, directory -> new FailingReader(directory, failing), UnsyncedWriter::new)) {
+            cleanUntilItFails(backend);
+            commitUntilCleaned(backend);
+        }
+        assertIntact();
     }
 
     private void cleanUntilItFails(Backend backend) throws BackendException {
         ContractBatch deletions = new ContractBatch();
-        for (int i = 0; i < KEYS; i++) {
+        for (int i = 0; i < keys; i++) {
             backend.apply(new ContractBatch().append(Bucket.KEY, key(i), value(i)), Durability.BUFFERED);
             if (i % 4 != 0) {
                 deletions.delete(Bucket.KEY, key(i));
             }
         }
         backend.apply(deletions, Durability.BUFFERED);
-        await().forever().pollInSameThread().until(() -> {
+        await().atMost(1, TimeUnit.MINUTES).pollInSameThread().until(() -> {
             backend.reclaim();
             return injected.get();
+        });
+    }
+
+    private void commitUntilCleaned(Backend backend) {
+        await().atMost(1, TimeUnit.MINUTES).pollInSameThread().until(() -> {
+            commit(backend);
+            return backend.sizeOnDisk() < 3L * keys * VALUE_BYTES / 4;
         });
     }
 
@@ -71,11 +113,11 @@ class CleanerFailureTest {
         backend.apply(new ContractBatch().put(Bucket.META, key(0), key(0)), Durability.SYNCED);
     }
 
-    private static void assertIntact(Path root) throws BackendException {
+    private void assertIntact() throws BackendException {
         try (Backend backend = XodusBackend.open(root, UnsyncedWriter::new);
                 BackendSnapshot stored = backend.snapshot()) {
-            assertThat(stored.count(Bucket.KEY)).isEqualTo(KEYS / 4);
-            for (int i = 0; i < KEYS; i += 4) {
+            assertThat(stored.count(Bucket.KEY)).isEqualTo(keys / 4);
+            for (int i = 0; i < keys; i += 4) {
                 assertThat(stored.get(Bucket.KEY, key(i))).isEqualTo(value(i));
             }
         }
@@ -87,6 +129,32 @@ class CleanerFailureTest {
 
     private static byte[] value(int number) {
         return Arrays.copyOf(key(number), VALUE_BYTES);
+    }
+
+    private final class FailingReader extends LogFileReader {
+        private final Thread test = Thread.currentThread();
+        private final AtomicInteger reads = new AtomicInteger();
+        private final String failing;
+
+        FailingReader(File directory, String failing) {
+            super(directory);
+            this.failing = failing;
+        }
+
+        @Override
+        RandomAccessFile open(long address) {
+            if (!Thread.currentThread().equals(test) && isInFailingMethod() && reads.incrementAndGet() == 40) {
+                injected.set(true);
+                throw new ExodusException("cannot read", new IOException("injected"));
+            }
+            return super.open(address);
+        }
+
+        private boolean isInFailingMethod() {
+            return StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getMethodName().equals(failing)));
+        }
     }
 
     private final class FailingWriter extends LogFileWriter {
