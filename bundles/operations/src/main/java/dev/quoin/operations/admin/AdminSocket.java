@@ -39,8 +39,7 @@ public final class AdminSocket implements AutoCloseable {
     private final SocketFile file;
     private final Operations operations;
     private final Executor questions;
-    private final ScheduledExecutorService checks =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("quoin-socket-check", true));
+    private final ScheduledExecutorService checks;
     private @Nullable EventLoopGroup loop;
     private @Nullable Server server;
     private boolean warned;
@@ -51,6 +50,16 @@ public final class AdminSocket implements AutoCloseable {
      * @param questions runs calls, which may block
      */
     public AdminSocket(Path directory, Operations operations, Executor questions) {
+        this(
+                directory,
+                operations,
+                questions,
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("quoin-socket-check", true)));
+    }
+
+    /** Takes over {@code checks}, which runs the periodic check. */
+    AdminSocket(Path directory, Operations operations, Executor questions, ScheduledExecutorService checks) {
+        this.checks = checks;
         this.directory = directory;
         this.file = new SocketFile(directory);
         this.operations = operations;

@@ -19,10 +19,15 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +155,30 @@ final class AdminSocketTest {
             second.open();
         }
         assertListens(directory);
+    }
+
+    @Test
+    void triesAgainUntilTheSocketCanBeOpened(@TempDir Path data) throws Exception {
+        Queue<Runnable> scheduled = new ArrayDeque<>();
+        List<Long> delays = new ArrayList<>();
+        ScheduledThreadPoolExecutor checks = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                scheduled.add(task);
+                delays.add(unit.toSeconds(delay));
+                return super.schedule(() -> {}, delay, unit);
+            }
+        };
+        Path obstacle = Files.createDirectory(data.resolve(AdminSocketLink.NAME));
+        try (AdminSocket blocked = new AdminSocket(data, operations(), questions, checks)) {
+            blocked.open();
+            scheduled.remove().run();
+            Files.delete(obstacle);
+            scheduled.remove().run();
+            assertListens(data);
+        }
+        assertThat(delays).containsExactly(30L, 30L, 2L);
+        assertThat(data).isEmptyDirectory();
     }
 
     private static void assertListens(Path data) throws IOException {
