@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** The proxy's services on a loopback port, in front of a member that a relay can cut off. */
 final class RunningProxy implements AutoCloseable {
@@ -34,13 +35,18 @@ final class RunningProxy implements AutoCloseable {
     }
 
     RunningProxy(Server member, Services.Options options) throws IOException {
+        this(member, options, UnaryOperator.identity());
+    }
+
+    /** The proxy calls the member through the client that {@code upstream} returns. */
+    RunningProxy(Server member, Services.Options options, UnaryOperator<Client> upstream) throws IOException {
         relay = new TcpRelay(member.clientPort());
         cluster = Client.builder()
                 .endpoints(relay.url())
                 .executor(Runnable::run)
                 .failoverTimeout(Duration.ofSeconds(60))
                 .build();
-        services = new Services(cluster, network.loops().next(), Meters.NONE, options);
+        services = new Services(upstream.apply(cluster), network.loops().next(), Meters.NONE, options);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
                 .addServices(services.definitions())

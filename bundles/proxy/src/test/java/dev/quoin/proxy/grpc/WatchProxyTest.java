@@ -2,6 +2,7 @@ package dev.quoin.proxy.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quoin.client.Client;
@@ -14,6 +15,8 @@ import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.mvccpb.Event;
+import io.grpc.ClientInterceptor;
+import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
@@ -205,6 +209,27 @@ final class WatchProxyTest {
             WatchResponse progress = stream.take();
             assertThat(List.of(progress.getWatchId(), progress.getHeader().getRevision()))
                     .containsExactly(-1L, newest);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PERMISSION_DENIED", "RESOURCE_EXHAUSTED"})
+    void aRefusedStreamEndsItsWatchersAndTheNextWatcherIsServed(Status.Code code) throws Exception {
+        Services.Options options =
+                new Services.Options("", false, "", new Registration.Options("", "", 0), 1 << 20, false, false);
+        ClientInterceptor refusal = new RefusedWatch(code.toStatus().withDescription("injected"));
+        try (RunningProxy refused = new RunningProxy(etcd, options, cluster -> cluster.intercept(refusal));
+                RawWatch first = new RawWatch(refused.client);
+                RawWatch second = new RawWatch(refused.client)) {
+            first.create(of("refused"));
+            if (code == Status.Code.PERMISSION_DENIED) {
+                assertThat(first.take().getCancelReason()).isEqualTo("injected");
+            } else {
+                assertThatThrownBy(first::take).hasMessageContainingAll("UNAVAILABLE", "injected");
+            }
+            second.create(of("refused"));
+            long revision = put("refused", "v");
+            assertThat(second.revisions(1)).containsExactly(revision);
         }
     }
 
