@@ -105,13 +105,14 @@ final class FullQueuesTest {
     }
 
     @Test
-    void withoutAStreamFourRequestsAreUnderWayAnd64Wait() {
+    void withoutAStreamFourRequestsAreUnderWayAnd64WaitAndARepeatedAppendCountsOnce() {
         // Connections that never come about, instead of answers: those are waited for a limited time only.
         CompletableFuture<SSLEngine> never = new CompletableFuture<>();
         one.transports.secure((host, port) -> never.join());
         one.transport().putPeer(2, List.of("https://127.0.0.1:1"));
         try {
-            assertHolds(4 + 64, BEAT);
+            one.transport().send(List.of(BEAT, BEAT, BEAT, BEAT, append(1), BEAT, append(1), append(1)));
+            assertHolds(64 - 2, BEAT);
         } finally {
             never.cancel(false);
         }

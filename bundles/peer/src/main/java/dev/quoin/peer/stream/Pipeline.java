@@ -10,6 +10,7 @@ import dev.quoin.peer.http.RequestHead;
 import dev.quoin.peer.http.Response;
 import dev.quoin.peer.http.UrlPicker;
 import dev.quoin.peer.wire.MessageCodec;
+import dev.quoin.peer.wire.Outgoing;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -63,7 +64,7 @@ public final class Pipeline {
     /** Sends or queues a message. Returns false if the queue is full. */
     public boolean offer(Message message) {
         synchronized (this) {
-            if (closed) {
+            if (closed || waiting.stream().anyMatch(other -> Outgoing.sameAppend(message, other))) {
                 return true;
             }
             if (inFlight == REQUESTS_MAX) {

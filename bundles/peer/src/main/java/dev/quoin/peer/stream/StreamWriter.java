@@ -96,7 +96,8 @@ public final class StreamWriter {
             if (to == null) {
                 return Offer.DETACHED;
             }
-            if (!queue.isEmpty() && message.repeats(queue.getLast())) {
+            Outgoing last = queue.peekLast();
+            if (last != null && Outgoing.sameAppend(message.message(), last.message())) {
                 return Offer.TAKEN;
             }
             long bytesMax = type == StreamType.MSG_APP_V2 ? APPEND_BYTES_WAITING_MAX : BYTES_WAITING_MAX;

@@ -42,11 +42,10 @@ public final class Outgoing {
     }
 
     /**
-     * Whether this is an append of the same entries as an earlier one. A leader that probes a follower repeats its append
+     * Whether two messages are appends of the same entries. A leader that probes a follower repeats its append
      * after every heartbeat, which is more than a slow link carries.
      */
-    public boolean repeats(Outgoing earlier) {
-        Message other = earlier.message;
+    public static boolean sameAppend(Message message, Message other) {
         return message.type() == MessageType.APP
                 && other.type() == MessageType.APP
                 && message.term() == other.term()

@@ -69,10 +69,10 @@ enum SlowLink {
                             .getCount())
                     .isEqualTo(puts);
         }
-        assertThat(sum(follower, "etcd_network_snapshot_receive_success") > 0)
+        assertThat(max(follower, "etcd_network_snapshot_receive_success") > 0)
                 .as("whether the follower of %s received a snapshot", follower.kind())
                 .isEqualTo(this == BY_SNAPSHOT);
-        long received = sum(follower, "etcd_network_peer_received_bytes_total");
+        long received = max(follower, "etcd_network_peer_received_bytes_total");
         if (received > 2L * MISSED_BYTES) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription("received " + received + " bytes for " + MISSED_BYTES + " that were missed")
@@ -81,11 +81,13 @@ enum SlowLink {
         assertThat(side.cluster().hash()).isNotEmpty();
     }
 
-    private static long sum(Server member, String metric) {
+    /** The highest value for any sender, because a new leader has to begin its own transfer. */
+    private static long max(Server member, String metric) {
         return (long) member.page("/metrics")
                 .lines()
                 .filter(line -> line.startsWith(metric + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .sum();
+                .max()
+                .orElse(0);
     }
 }
