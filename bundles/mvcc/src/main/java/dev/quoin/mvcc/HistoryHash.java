@@ -130,7 +130,10 @@ final class HistoryHash {
                             continue;
                         }
                         crc.update(key);
-                        crc.update(cursor.value());
+                        // etcd and release 1.0.0 store no value for an alarm that this release marks as temporary.
+                        if (bucket != Bucket.ALARM) {
+                            crc.update(cursor.value());
+                        }
                     }
                 }
             }

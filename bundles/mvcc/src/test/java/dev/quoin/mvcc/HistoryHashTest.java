@@ -98,6 +98,19 @@ class HistoryHashTest {
         }
     }
 
+    @Test
+    void hashesAnAlarmWithoutTheMarkThatOtherReleasesDoNotStore() throws Exception {
+        try (KeyValueStore mvcc = TestStores.open(store, false)) {
+            int withoutAlarm = mvcc.hash();
+            put(Bucket.ALARM, "a");
+            int marked = mvcc.hash();
+            StoreTxn txn = store.begin();
+            txn.put(Bucket.ALARM, new byte[] {'a'}, new byte[0]);
+            txn.end();
+            assertThat(mvcc.hash()).isEqualTo(marked).isNotEqualTo(withoutAlarm);
+        }
+    }
+
     private void put(Bucket bucket, String key) throws Exception {
         StoreTxn txn = store.begin();
         txn.put(bucket, key.getBytes(StandardCharsets.UTF_8), new byte[] {1});
