@@ -9,9 +9,7 @@ import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,11 +42,11 @@ public final class RenewalQueue {
      */
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** An etcd leader serves one connection's requests one at a time, so renewals are spread over this many connections. */
-    static final int PIPELINES_MAX = 256;
+    /** The maximum number of unanswered renewals at a leader that takes no batches. Each needs a connection. */
+    static final int CONNECTIONS_MAX = 256;
 
-    /** The maximum number of renewals that are pipelined on one connection. */
-    private static final int PIPELINE_DEPTH_MAX = 32;
+    /** The limit for all followers together. A Quoin 1.0 leader accepts 1,024 peer connections, and Raft needs some of them. */
+    private static final int CLUSTER_CONNECTIONS_MAX = 768;
 
     /** The pause after a failed attempt. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -61,12 +59,15 @@ public final class RenewalQueue {
     private final Clock clock;
     private final long timeoutNanos;
 
-    private final Deque<Renewal> queued = new ArrayDeque<>();
+    /**
+     * The unsent renewals of one lease are sent as one. Go's client repeats each unanswered renewal twice a second, so a backlog
+     * would otherwise multiply itself. A renewal never shares a request that was sent before it arrived.
+     */
+    private final GroupedQueue<Renewal> queued = new GroupedQueue<>();
 
-    /** The batches that the current leader has not answered, and the number of renewals in them. */
+    /** The batches that the current leader has not answered. */
     private final Set<Batch> sent = new LinkedHashSet<>();
 
-    private int sentRenewals;
     private long leader;
     private long term;
     private boolean leaderTakesBatches;
@@ -131,7 +132,7 @@ public final class RenewalQueue {
     private void fail(Predicate<Renewal> selected, EtcdError error) {
         List<Renewal> failed;
         synchronized (this) {
-            failed = Stream.concat(sent.stream().flatMap(batch -> batch.items.stream()), queued.stream())
+            failed = Stream.concat(sent.stream().flatMap(Batch::renewals), queued.stream())
                     .filter(selected)
                     .toList();
             queued.removeIf(selected);
@@ -160,9 +161,9 @@ public final class RenewalQueue {
     private void enqueue(Renewal renewal, boolean pause) {
         EtcdError refusal;
         synchronized (this) {
-            refusal = stopped ? EtcdError.STOPPED : queued.size() >= QUEUED_MAX ? EtcdError.TOO_MANY_REQUESTS : null;
+            refusal = stopped ? EtcdError.STOPPED : queued.items() >= QUEUED_MAX ? EtcdError.TOO_MANY_REQUESTS : null;
             if (refusal == null) {
-                queued.add(renewal);
+                queued.addLast(renewal.id, renewal);
             }
             if (pause) {
                 pause();
@@ -198,28 +199,27 @@ public final class RenewalQueue {
         if (current != leader || loop.term() != term) {
             follow(current);
         }
-        if (queued.isEmpty() || waitsUntil(retryAtNanos)) {
+        if (queued.groups() == 0 || waitsUntil(retryAtNanos)) {
             return null;
         }
         if (loop.leading()) {
-            List<Renewal> all = renewals.isPrimary() ? take(queued.size()) : List.of();
-            return all.isEmpty() ? null : () -> all.forEach(this::renewHere);
+            List<List<Renewal>> all = renewals.isPrimary() ? take(queued.groups()) : List.of();
+            return all.isEmpty() ? null : () -> all.forEach(group -> group.forEach(this::renewHere));
         }
         ClusterMember member = membership.member(leader);
-        List<Renewal> items = member == null || member.peerUrls().isEmpty() ? List.of() : take(nextBatchSize());
+        List<List<Renewal>> items = member == null || member.peerUrls().isEmpty() ? List.of() : take(nextBatchSize());
         if (member == null || items.isEmpty()) {
             return null;
         }
         Batch batch = new Batch(items, urlIndex);
         sent.add(batch);
-        sentRenewals += items.size();
         lastSentNanos = clock.nanos();
         String url =
                 member.peerUrls().get(Math.floorMod(urlIndex, member.peerUrls().size()));
-        long[] ids = items.stream().mapToLong(renewal -> renewal.id).toArray();
+        long[] ids = items.stream().mapToLong(group -> group.get(0).id).toArray();
         return leaderTakesBatches
                 ? () -> sender.sendTogether(url, ids, batch)
-                : () -> sender.sendPipelined(url, ids, batch);
+                : () -> sender.sendAlone(url, ids[0], batch);
     }
 
     /** Queues again what the former leader has not answered. Its requests stay open, and a late answer still counts. */
@@ -238,10 +238,10 @@ public final class RenewalQueue {
     /** Returns 0 if no batch may be sent now. */
     private int nextBatchSize() {
         if (!leaderTakesBatches) {
-            int evenShare = (queued.size() + sentRenewals + PIPELINES_MAX - 1) / PIPELINES_MAX;
-            return sent.size() < PIPELINES_MAX ? Math.min(evenShare, PIPELINE_DEPTH_MAX) : 0;
+            int followers = Math.max(1, membership.members().size() - 1);
+            return sent.size() < CONNECTIONS_MAX && sent.size() * followers < CLUSTER_CONNECTIONS_MAX ? 1 : 0;
         }
-        boolean mayLinger = !sent.isEmpty() && queued.size() < RenewalBatches.LEASES_MAX;
+        boolean mayLinger = !sent.isEmpty() && queued.groups() < RenewalBatches.LEASES_MAX;
         boolean waits =
                 sent.size() >= BATCHES_MAX || (mayLinger && waitsUntil(lastSentNanos + sent.size() * LINGER_NANOS));
         return waits ? 0 : RenewalBatches.LEASES_MAX;
@@ -262,11 +262,13 @@ public final class RenewalQueue {
         return left > 0;
     }
 
-    private List<Renewal> take(int count) {
-        List<Renewal> taken = new ArrayList<>();
-        while (taken.size() < count && !queued.isEmpty()) {
-            Renewal next = queued.remove();
-            if (!next.answered.get()) {
+    /** Takes the unanswered renewals of so many leases, in one list for each lease. */
+    private List<List<Renewal>> take(int count) {
+        List<List<Renewal>> taken = new ArrayList<>();
+        while (taken.size() < count && queued.groups() > 0) {
+            List<Renewal> next = queued.removeFirst();
+            next.removeIf(renewal -> renewal.answered.get());
+            if (!next.isEmpty()) {
                 taken.add(next);
             }
         }
@@ -278,34 +280,39 @@ public final class RenewalQueue {
         if (!sent.remove(batch)) {
             return false;
         }
-        sentRenewals -= batch.items.size();
-        int before = queued.size();
+        int before = queued.items();
         for (int i = batch.items.size() - 1; i >= 0; i--) {
-            if (!batch.items.get(i).answered.get()) {
-                queued.addFirst(batch.items.get(i));
+            for (Renewal renewal : batch.items.get(i)) {
+                if (!renewal.answered.get()) {
+                    queued.addFirst(renewal.id, renewal);
+                }
             }
         }
-        return queued.size() > before;
+        return queued.items() > before;
     }
 
     private final class Batch implements RenewalSender.Listener {
-        private final List<Renewal> items;
+        private final List<List<Renewal>> items;
         private final int sentToUrlIndex;
 
-        Batch(List<Renewal> items, int sentToUrlIndex) {
+        Batch(List<List<Renewal>> items, int sentToUrlIndex) {
             this.items = items;
             this.sentToUrlIndex = sentToUrlIndex;
         }
 
+        Stream<Renewal> renewals() {
+            return items.stream().flatMap(List::stream);
+        }
+
         @Override
         public void renewed(int index, long ttlSeconds) {
-            items.get(index).succeed(ttlSeconds);
+            items.get(index).forEach(renewal -> renewal.succeed(ttlSeconds));
         }
 
         @Override
         public void ended() {
             synchronized (RenewalQueue.this) {
-                boolean timedOut = sent.contains(this) && items.stream().anyMatch(renewal -> renewal.hasFailed);
+                boolean timedOut = sent.contains(this) && renewals().anyMatch(renewal -> renewal.hasFailed);
                 if ((requeue(this) || timedOut) && urlIndex == sentToUrlIndex) {
                     urlIndex++;
                     pause();

@@ -7,10 +7,7 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a batch of lease renewals to the leader's peer port, in Quoin's format or in etcd's. No method blocks. */
@@ -66,20 +63,15 @@ final class RenewalSender {
         });
     }
 
-    /** Sends etcd's {@code POST /leases} for each renewal, pipelined on one connection. */
-    void sendPipelined(String url, long[] ids, Listener listener) {
-        List<PeerRequest> requests = Arrays.stream(ids)
-                .mapToObj(id -> LeaseKeepAliveRequest.newBuilder().setID(id).build())
-                .map(renewal -> new PeerRequest(url, "POST", "/leases", PROTOBUF, renewal.toByteArray(), timeout))
-                .toList();
-        List<CompletableFuture<PeerResponse>> responses = peers.sendPipelined(requests);
-        CompletableFuture<?>[] reported = new CompletableFuture<?>[ids.length];
-        Arrays.setAll(
-                reported,
-                i -> responses
-                        .get(i)
-                        .whenComplete((response, failure) -> report(listener, i, result(ids[i], response))));
-        var unused = CompletableFuture.allOf(reported).whenComplete((nothing, failure) -> listener.ended());
+    /**
+     * Sends etcd's {@code POST /leases} for one lease. Such requests must not be pipelined: etcd's peer port can stall for seconds
+     * before it serves a request that arrived together with the previous one.
+     */
+    void sendAlone(String url, long id, Listener listener) {
+        byte[] body = LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray();
+        var unused = peers.send(new PeerRequest(url, "POST", "/leases", PROTOBUF, body, timeout))
+                .whenComplete((response, failure) -> report(listener, 0, result(id, response)))
+                .whenComplete((response, failure) -> listener.ended());
     }
 
     private static boolean isTemporary(int status) {

@@ -47,7 +47,6 @@ class RenewalQueueTest {
     private final LessorTerm primacy = new LessorTerm();
     private final List<Sent> sent = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
-    private int pipelines;
     private KeyValueState state;
     private Renewals renewals;
     private RenewalQueue queue;
@@ -57,12 +56,6 @@ class RenewalQueueTest {
         public CompletableFuture<PeerResponse> send(PeerRequest request) {
             sent.add(new Sent(request, new CompletableFuture<>()));
             return sent.get(sent.size() - 1).response();
-        }
-
-        @Override
-        public List<CompletableFuture<PeerResponse>> sendPipelined(List<PeerRequest> requests) {
-            pipelines++;
-            return PeerRequests.super.sendPipelined(requests);
         }
     };
 
@@ -98,11 +91,11 @@ class RenewalQueueTest {
     }
 
     @Test
-    void pipelinesRenewalsToAnEtcdLeaderOnALimitedNumberOfConnections() throws Exception {
+    void sendsAnEtcdLeaderOneRenewalAtATimeOnEachConnection() throws Exception {
         renew(20_000);
         takeSent().forEach(batch -> batch.answer(404, new byte[0]));
-        assertThat(pipelines).isEqualTo(RenewalQueue.PIPELINES_MAX);
-        for (int roundTrip = 0; roundTrip < 3; roundTrip++) {
+        assertThat(sent).hasSize(RenewalQueue.CONNECTIONS_MAX);
+        for (int roundTrip = 0; roundTrip <= 20_000 / RenewalQueue.CONNECTIONS_MAX; roundTrip++) {
             for (Sent single : takeSent()) {
                 assertThat(single.request().path()).isEqualTo("/leases");
                 long id =
@@ -117,6 +110,38 @@ class RenewalQueueTest {
             }
         }
         assertRenewed(20_000);
+    }
+
+    @Test
+    void theFollowersOfALargeClusterLeaveTheLeaderConnectionsForRaft() {
+        members.voters(4, 5);
+        renew(2_000);
+        takeSent().forEach(batch -> batch.answer(404, new byte[0]));
+        assertThat(sent).hasSize(768 / 4);
+    }
+
+    @Test
+    void theRenewalsOfALeaseShareARequestUnlessItWasSentBeforeThem() {
+        for (int repetition = 0; repetition < 5; repetition++) {
+            renew(2);
+        }
+        takeSent().forEach(batch -> batch.answer(200, batch.request().body()));
+        assertThat(answers).containsExactly("1: 1");
+        assertThat(RenewalBatches.decode(sent.get(0).request().body())).containsExactly(2, 1);
+        takeSent().forEach(batch -> batch.answer(200, batch.request().body()));
+        assertThat(answers).hasSize(10).filteredOn("2: 2"::equals).hasSize(5);
+    }
+
+    @Test
+    void aRenewalOutlivesAnEarlierOneOfItsLease() throws Exception {
+        elect(0);
+        renew(2);
+        executors.pass(Duration.ofMillis(7_000));
+        renew(1);
+        queue.poll();
+        elect(2);
+        takeSent().forEach(batch -> batch.answer(200, batch.request().body()));
+        assertThat(answers).containsExactly(EtcdError.NO_LEADER.text(), EtcdError.NO_LEADER.text(), "1: 1");
     }
 
     @Test
