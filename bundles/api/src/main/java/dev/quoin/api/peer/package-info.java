@@ -5,7 +5,7 @@
  * port beside Raft ({@code /members}, {@code /leases}, ...) are {@link dev.quoin.api.endpoint.HttpHandler}s of {@code server}.
  */
 @Export
-@Version("1.1.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.peer;
 

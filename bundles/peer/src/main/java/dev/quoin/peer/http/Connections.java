@@ -27,16 +27,20 @@ public final class Connections implements AutoCloseable {
     /** Enough to keep all connections of a burst on one path for the next burst, beside those of other paths. */
     private static final int IDLE_MAX = 2 * RequestQueues.IN_FLIGHT_MAX;
 
+    /** A Quoin member computes TLS handshakes on the event loops of its Raft streams, so hundreds at once could depose it. */
+    static final int HANDSHAKES_MAX = 16;
+
     private final Dialer dialer;
     private final MemberUrl url;
     private final LongSupplier dialMillis;
     private final Deque<Idle> idle = new ArrayDeque<>();
+    /** The requests that wait for a handshake to end or a connection to become idle. Callers limit their requests in flight. */
+    private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+
+    private int handshakes;
     private boolean closed;
 
     private record Idle(Channel channel, ScheduledFuture<?> end) {}
-
-    /** A request that is written ahead of another on the same connection. Its future is completed only by a response. */
-    record Pipelined(Supplier<FullHttpRequest> request, CompletableFuture<Response> response) {}
 
     public Connections(Dialer dialer, MemberUrl url, LongSupplier dialMillis) {
         this.dialer = dialer;
@@ -50,19 +54,13 @@ public final class Connections implements AutoCloseable {
 
     /** Sends a request. The future fails if no response arrives within the timeout. */
     public CompletableFuture<Response> send(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
-        return send(List.of(), request, timeoutMillis, bodyBytesMax);
-    }
-
-    /** Sends a request after others, without waiting for their responses. The timeout is for all of them together. */
-    CompletableFuture<Response> send(
-            List<Pipelined> ahead, Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         Channel kept = take();
         if (kept == null) {
-            return fresh(ahead, request, timeoutMillis, bodyBytesMax);
+            return fresh(request, timeoutMillis, bodyBytesMax);
         }
-        return exchange(kept, ahead, request.get(), timeoutMillis, bodyBytesMax)
+        return exchange(kept, request.get(), timeoutMillis, bodyBytesMax)
                 .exceptionallyCompose(failure -> isStale(failure)
-                        ? fresh(ahead, request, timeoutMillis, bodyBytesMax)
+                        ? fresh(request, timeoutMillis, bodyBytesMax)
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -71,23 +69,49 @@ public final class Connections implements AutoCloseable {
         return cause instanceof ResponseHandler.NoAnswerException;
     }
 
-    private CompletableFuture<Response> fresh(
-            List<Pipelined> ahead, Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
+    private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
+        synchronized (this) {
+            if (url.secure() && handshakes >= HANDSHAKES_MAX) {
+                CompletableFuture<Void> turn = new CompletableFuture<>();
+                waiting.add(turn);
+                return turn.thenCompose(granted -> send(request, timeoutMillis, bodyBytesMax));
+            }
+            handshakes++;
+        }
         return dialer.dial(url, Math.min(dialMillis.getAsLong(), timeoutMillis))
-                .thenCompose(channel -> exchange(channel, ahead, request.get(), timeoutMillis, bodyBytesMax));
+                .whenComplete((channel, failure) -> handshakeEnded(failure))
+                .thenCompose(channel -> exchange(channel, request.get(), timeoutMillis, bodyBytesMax));
+    }
+
+    /** The waiting requests share a failure, because they would otherwise wait for one connect timeout after another. */
+    private void handshakeEnded(@Nullable Throwable failure) {
+        List<CompletableFuture<Void>> failed = List.of();
+        synchronized (this) {
+            handshakes--;
+            if (failure != null) {
+                failed = List.copyOf(waiting);
+                waiting.clear();
+            }
+        }
+        if (failure == null) {
+            resumeWaiting();
+        } else {
+            failed.forEach(turn -> turn.completeExceptionally(failure));
+        }
+    }
+
+    private void resumeWaiting() {
+        for (CompletableFuture<Void> turn = nextTurn(); turn != null; turn = nextTurn()) {
+            turn.complete(null);
+        }
+    }
+
+    private synchronized @Nullable CompletableFuture<Void> nextTurn() {
+        return handshakes < HANDSHAKES_MAX || !idle.isEmpty() ? waiting.poll() : null;
     }
 
     private CompletableFuture<Response> exchange(
-            Channel channel, List<Pipelined> ahead, FullHttpRequest request, long timeoutMillis, int bodyBytesMax) {
-        for (Pipelined earlier : ahead) {
-            if (!earlier.response().isDone()) {
-                // Each handler takes one response and removes itself, so they take them in the order of the requests.
-                CompletableFuture<Response> attempt = new CompletableFuture<>();
-                var unusedDelivery = attempt.thenAccept(earlier.response()::complete);
-                channel.pipeline().addLast(new ResponseHandler(attempt, bodyBytesMax));
-                ChannelFuture unusedWrite = channel.write(earlier.request().get());
-            }
-        }
+            Channel channel, FullHttpRequest request, long timeoutMillis, int bodyBytesMax) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
         channel.pipeline().addLast(new ResponseHandler(answer, bodyBytesMax));
         ScheduledFuture<?> deadline = channel.eventLoop()
@@ -105,6 +129,7 @@ public final class Connections implements AutoCloseable {
             deadline.cancel(false);
             if (given != null && given.reusable()) {
                 keep(channel);
+                resumeWaiting();
             } else {
                 ChannelFuture unused = channel.close();
             }

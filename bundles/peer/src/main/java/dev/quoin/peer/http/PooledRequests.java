@@ -13,14 +13,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Sends requests to other members over keep-alive connections, with one pool for each URL. A follower forwards every lease renewal
@@ -57,35 +53,6 @@ public final class PooledRequests implements PeerRequests {
 
     @Override
     public CompletableFuture<PeerResponse> send(PeerRequest request) {
-        return send(request, url -> List.of());
-    }
-
-    @Override
-    public List<CompletableFuture<PeerResponse>> sendPipelined(List<PeerRequest> requests) {
-        if (requests.stream().map(PeerRequest::peerUrl).distinct().count() != 1) {
-            return PeerRequests.super.sendPipelined(requests);
-        }
-        int last = requests.size() - 1;
-        List<CompletableFuture<Response>> ahead =
-                Stream.generate(CompletableFuture<Response>::new).limit(last).toList();
-        CompletableFuture<PeerResponse> lastResponse = send(
-                requests.get(last),
-                url -> IntStream.range(0, last)
-                        .mapToObj(i -> new Connections.Pipelined(() -> head(url, requests.get(i)), ahead.get(i)))
-                        .toList());
-        var unused = lastResponse.whenComplete((response, failure) -> {
-            if (failure != null) {
-                ahead.forEach(earlier -> earlier.completeExceptionally(failure));
-            }
-        });
-        return Stream.concat(
-                        ahead.stream().map(earlier -> earlier.thenApply(PooledRequests::response)),
-                        Stream.of(lastResponse))
-                .toList();
-    }
-
-    private CompletableFuture<PeerResponse> send(
-            PeerRequest request, Function<MemberUrl, List<Connections.Pipelined>> ahead) {
         MemberUrl url;
         try {
             url = PeerAddresses.parse(request.peerUrl());
@@ -104,7 +71,7 @@ public final class PooledRequests implements PeerRequests {
                         url + request.path(),
                         millis,
                         open.loops().loops(),
-                        left -> pool(open, url).send(ahead.apply(url), () -> head(url, request), left, BODY_BYTES_MAX))
+                        left -> pool(open, url).send(() -> head(url, request), left, BODY_BYTES_MAX))
                 .thenApply(PooledRequests::response);
     }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.gocompat.net.ProxyRules;
@@ -20,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,30 +68,6 @@ final class PooledRequestsTest {
     }
 
     @Test
-    void pipelinedRequestsShareAConnectionAndKeepTheResponsesBeforeItsEnd() throws Exception {
-        String url = "http://127.0.0.1:" + member.getLocalPort();
-        List<CompletableFuture<PeerResponse>> responses = requests.sendPipelined(Stream.of("/a", "/b", "/c", "/d")
-                .map(path -> PeerRequest.get(url, path, Duration.ofMinutes(5)))
-                .toList());
-        try (Socket connection = member.accept()) {
-            BufferedReader input = new BufferedReader(new InputStreamReader(connection.getInputStream(), US_ASCII));
-            assertThat(input.lines()
-                            .filter(line -> line.startsWith("GET"))
-                            .limit(4)
-                            .map(line -> line.split(" ", -1)[1]))
-                    .containsExactly("/a", "/b", "/c", "/d");
-            String empty = "HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n";
-            connection
-                    .getOutputStream()
-                    .write((empty + empty).formatted(200, 404).getBytes(US_ASCII));
-            assertThat(responses.get(0).get(60, SECONDS).status()).isEqualTo(200);
-            assertThat(responses.get(1).get(60, SECONDS).status()).isEqualTo(404);
-        }
-        assertThatThrownBy(() -> responses.get(2).get(60, SECONDS)).hasCauseInstanceOf(IOException.class);
-        assertThatThrownBy(() -> responses.get(3).get(60, SECONDS)).hasCauseInstanceOf(IOException.class);
-    }
-
-    @Test
     void aRequestDoesNotWaitBehindAnUnansweredOne() throws Exception {
         CompletableFuture<PeerResponse> slow = get("/slow");
         try (Socket first = member.accept()) {
@@ -97,6 +77,28 @@ final class PooledRequestsTest {
             }
             answer(first, "/slow", slow);
         }
+    }
+
+    @Test
+    void aBurstBeginsFewTlsHandshakesAndSharesTheirFailure() throws Exception {
+        SSLContext context = SSLContext.getDefault();
+        AtomicInteger handshakes = new AtomicInteger();
+        PeerTls tls = (host, port) -> {
+            handshakes.incrementAndGet();
+            SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(true);
+            return engine;
+        };
+        Dialer secure = new Dialer(loops, () -> tls, new Gate(), new ProxyRules(Map.of()));
+        PooledRequests pooled = new PooledRequests(() -> secure);
+        PeerRequest request = PeerRequest.get("https://127.0.0.1:" + member.getLocalPort(), "/", Duration.ofMinutes(5));
+        List<CompletableFuture<PeerResponse>> responses =
+                Stream.generate(() -> pooled.send(request)).limit(50).toList();
+        member.close();
+        for (CompletableFuture<PeerResponse> response : responses) {
+            assertThatThrownBy(() -> response.get(60, SECONDS)).hasCauseInstanceOf(IOException.class);
+        }
+        assertThat(handshakes).hasValue(Connections.HANDSHAKES_MAX);
     }
 
     @Test
