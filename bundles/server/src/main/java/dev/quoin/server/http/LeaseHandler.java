@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * {@code /leases} and {@code /leases/internal}: the renewals and TTL queries that followers forward to the leader, in protobuf.
- * A Quoin follower sends its renewals as {@link RenewalBatches}. Each request is answered after {@link CaughtUp}.
+ * A Quoin follower sends its renewals as {@link RenewalBatches}. A lease is reported as missing only after this member has
+ * applied its commit index.
  */
 final class LeaseHandler {
 
@@ -53,7 +54,11 @@ final class LeaseHandler {
             unreadable(responder);
             return;
         }
-        whenCaughtUp(responder, () -> renew(id, responder));
+        if (renewals.knows(id)) {
+            renew(id, responder);
+        } else {
+            whenCaughtUp(responder, () -> renew(id, responder));
+        }
     }
 
     void renewBatch(HttpRequest request, HttpResponder responder) {
@@ -66,10 +71,7 @@ final class LeaseHandler {
             return;
         }
         Map<String, String> headers = Map.of("Content-Type", RenewalBatches.CONTENT_TYPE);
-        whenCaughtUp(
-                responder,
-                () -> renewals.renewAll(
-                        ids, results -> responder.respond(200, headers, RenewalBatches.encode(results))));
+        renewals.renewAll(ids, results -> responder.respond(200, headers, RenewalBatches.encode(results)));
     }
 
     void timeToLive(HttpRequest request, HttpResponder responder) {

@@ -76,10 +76,15 @@ public final class Leases {
         LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
                 .setHeader(headers.at(store.get().revision()))
                 .setID(request.getID());
-        caughtUp.thenAsLeader(
-                () -> calls.renew(
-                        request.getID(), ttl -> reply.done(response.setTTL(ttl).build()), reply::failed),
-                reply);
+        Runnable renew = () -> calls.renew(
+                request.getID(), ttl -> reply.done(response.setTTL(ttl).build()), reply::failed);
+        // Only an unknown lease waits for the apply thread, which may have yet to apply its grant. A known one could
+        // expire meanwhile.
+        if (store.get().lessor().lookup(request.getID()) != null) {
+            renew.run();
+        } else {
+            caughtUp.thenAsLeader(renew, reply);
+        }
     }
 
     public void timeToLive(LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {

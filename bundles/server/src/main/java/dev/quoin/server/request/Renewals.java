@@ -63,8 +63,10 @@ public final class Renewals {
         List<Consumer<@Nullable MemberException>> answers = new ArrayList<>(ids.length);
         for (int i = 0; i < ids.length; i++) {
             int index = i;
+            boolean known = knows(ids[i]);
             LongConsumer result = value -> {
-                results[index] = value;
+                // A grant that a follower had acknowledged may have been applied here only during the confirmation.
+                results[index] = value == 0 && !known && knows(ids[index]) ? RenewalBatches.UNCONFIRMED : value;
                 if (missing.decrementAndGet() == 0) {
                     done.accept(results);
                 }
@@ -80,6 +82,11 @@ public final class Renewals {
         if (!answers.isEmpty()) {
             reads.whenLinearizable(failure -> answers.forEach(answer -> answer.accept(failure)));
         }
+    }
+
+    /** Whether this member has applied a lease's grant, and not its revocation. */
+    public boolean knows(long id) {
+        return lessor.get().lookup(id) != null;
     }
 
     /** Whether this member renews leases. A new leader does so once it has applied the first entry of its term. */

@@ -169,6 +169,21 @@ class PeerHandlersTest {
     }
 
     @Test
+    void extendsAKnownLeaseWithoutWaitingForTheApplyThread() throws Exception {
+        scripted.raft.committed = 3;
+        scripted.leads(ScriptedLoop.ID);
+        state.keyValues.lessor().promote(0);
+        primacy.gained(2);
+        state.keyValues.lessor().grant(state.store.begin(), 5, 60);
+        for (HttpRequest renewal :
+                List.of(request("POST", "/leases", "\b\5"), request("POST", "/quoin/leases", "\0".repeat(7) + "\5"))) {
+            clock.pass(Duration.ofSeconds(50));
+            pages.handle(renewal, new Recorded());
+            assertThat(state.keyValues.lessor().lookup(5).remainingSeconds()).isEqualTo(60);
+        }
+    }
+
+    @Test
     void hashesTheHistoryUpToARevision() {
         assertThat(ask("GET", "/members/hashkv", "{}"))
                 .isEqualTo("200 application/json 507a91866de12f89\n"

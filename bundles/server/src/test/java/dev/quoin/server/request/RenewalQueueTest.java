@@ -212,6 +212,16 @@ class RenewalQueueTest {
     }
 
     @Test
+    void aLeaseWhoseGrantIsAppliedDuringTheConfirmationIsNotReportedAsMissing() throws Exception {
+        List<long[]> results = new ArrayList<>();
+        becomePrimary();
+        renewals.renewAll(new long[] {1, 2}, results::add);
+        state.keyValues.lessor().grant(state.store.begin(), 2, 60);
+        confirm();
+        assertThat(results.get(0)).containsExactly(60, RenewalBatches.UNCONFIRMED);
+    }
+
+    @Test
     void failsSentAndQueuedRenewalsAfterTheTimeOut() throws Exception {
         renew(1);
         elect(0);

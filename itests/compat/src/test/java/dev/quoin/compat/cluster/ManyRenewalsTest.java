@@ -144,7 +144,11 @@ class ManyRenewalsTest {
         private final Future<?> sending;
 
         OneStream(Server server) {
-            client = connect(server);
+            // Without a hand-over between threads for each response, which would make the test's client the bottleneck.
+            client = Client.builder()
+                    .endpoints(List.of(server.endpoint()))
+                    .executor(Runnable::run)
+                    .build();
             StreamObserver<LeaseKeepAliveRequest> requests =
                     LeaseGrpc.newStub(client.channel()).leaseKeepAlive(this);
             sending = timer.scheduleWithFixedDelay(() -> send(requests), 0, 500, TimeUnit.MILLISECONDS);
