@@ -166,7 +166,8 @@ final class RequestPath {
         leaseCheckpoints = new LeaseCheckpoints(
                 () -> store.get().lessor(), proposals, options.cluster().leaseCheckpoint());
         Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints, clock);
-        renewalQueue = new RenewalQueue(loop, membership, renewals, peers.requests(), ticker, clock, timeoutMillis);
+        renewalQueue = new RenewalQueue(
+                loop, membership, protocols::runsEtcd, renewals, peers.requests(), ticker, clock, timeoutMillis);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewalQueue);
         Leases leases = new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers);
         streams = new Watches(state.current()::watch, guard);

@@ -25,7 +25,7 @@ public final class Connections implements AutoCloseable {
     private static final int IDLE_MILLIS_MAX = 4_500;
 
     /** Enough to keep all connections of a burst on one path for the next burst, beside those of other paths. */
-    private static final int IDLE_MAX = 2 * RequestQueues.IN_FLIGHT_MAX;
+    private static final int IDLE_MAX = RequestQueues.RENEWALS_IN_FLIGHT_MAX + RequestQueues.IN_FLIGHT_MAX;
 
     /** A Quoin member computes TLS handshakes on the event loops of its Raft streams, so hundreds at once could depose it. */
     static final int HANDSHAKES_MAX = 16;
@@ -38,6 +38,10 @@ public final class Connections implements AutoCloseable {
     private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
 
     private int handshakes;
+
+    /** The shortest time from a request to its response, or -1 before the first response. */
+    private long roundTripMillis = -1;
+
     private boolean closed;
 
     private record Idle(Channel channel, ScheduledFuture<?> end) {}
@@ -71,7 +75,7 @@ public final class Connections implements AutoCloseable {
 
     private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         synchronized (this) {
-            if (url.secure() && handshakes >= HANDSHAKES_MAX) {
+            if (url.secure() && handshakes >= handshakesMax()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();
                 waiting.add(turn);
                 return turn.thenCompose(granted -> send(request, timeoutMillis, bodyBytesMax));
@@ -81,6 +85,15 @@ public final class Connections implements AutoCloseable {
         return dialer.dial(url, Math.min(dialMillis.getAsLong(), timeoutMillis))
                 .whenComplete((channel, failure) -> handshakeEnded(failure))
                 .thenCompose(channel -> exchange(channel, request.get(), timeoutMillis, bodyBytesMax));
+    }
+
+    /** A handshake with a distant member mostly waits for the network, so each millisecond of a round trip allows for one. */
+    private long handshakesMax() {
+        return Math.max(HANDSHAKES_MAX, roundTripMillis);
+    }
+
+    private synchronized void answeredAfter(long millis) {
+        roundTripMillis = roundTripMillis < 0 ? millis : Math.min(roundTripMillis, millis);
     }
 
     /** The waiting requests share a failure, because they would otherwise wait for one connect timeout after another. */
@@ -107,11 +120,12 @@ public final class Connections implements AutoCloseable {
     }
 
     private synchronized @Nullable CompletableFuture<Void> nextTurn() {
-        return handshakes < HANDSHAKES_MAX || !idle.isEmpty() ? waiting.poll() : null;
+        return handshakes < handshakesMax() || !idle.isEmpty() ? waiting.poll() : null;
     }
 
     private CompletableFuture<Response> exchange(
             Channel channel, FullHttpRequest request, long timeoutMillis, int bodyBytesMax) {
+        long sentNanos = System.nanoTime();
         CompletableFuture<Response> answer = new CompletableFuture<>();
         channel.pipeline().addLast(new ResponseHandler(answer, bodyBytesMax));
         ScheduledFuture<?> deadline = channel.eventLoop()
@@ -128,6 +142,7 @@ public final class Connections implements AutoCloseable {
         return answer.whenComplete((given, failure) -> {
             deadline.cancel(false);
             if (given != null && given.reusable()) {
+                answeredAfter(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos));
                 keep(channel);
                 resumeWaiting();
             } else {
@@ -148,7 +163,9 @@ public final class Connections implements AutoCloseable {
 
     private void keep(Channel channel) {
         synchronized (this) {
-            idle.removeIf(kept -> !kept.channel.isActive());
+            if (idle.size() == IDLE_MAX) {
+                idle.removeIf(kept -> !kept.channel.isActive());
+            }
             if (!closed && idle.size() < IDLE_MAX && channel.isActive()) {
                 idle.add(new Idle(
                         channel,

@@ -16,7 +16,8 @@ public final class PeerLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoops.class);
     private static final int LOOPS_MAX = 4;
     private static final int LOOKUP_THREADS = 4;
-    private static final int LOOKUPS_WAITING_MAX = 8 * RequestQueues.IN_FLIGHT_MAX;
+    private static final int LOOKUPS_WAITING_MAX =
+            RequestQueues.RENEWALS_IN_FLIGHT_MAX + 8 * RequestQueues.IN_FLIGHT_MAX;
     /** The most snapshots sent and received at a time. */
     private static final int TRANSFERS_MAX = 16;
 

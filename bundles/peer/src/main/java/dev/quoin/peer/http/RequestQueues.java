@@ -20,6 +20,9 @@ import java.util.function.LongFunction;
 final class RequestQueues {
     static final int IN_FLIGHT_MAX = 256;
 
+    /** The limit for {@code /leases}. The member sends that many renewals at a time only to a distant etcd leader. */
+    static final int RENEWALS_IN_FLIGHT_MAX = 4_096;
+
     /** More than the calls to the leader that a member allows at a time. */
     private static final int WAITING_MAX = 16_384;
 
@@ -57,7 +60,8 @@ final class RequestQueues {
                 return CompletableFuture.failedFuture(new IOException(CLOSED));
             }
             target = targets.computeIfAbsent(name, absent -> new Target());
-            turn = acquire(target, timeoutMillis, loop);
+            turn = acquire(
+                    target, name.endsWith("/leases") ? RENEWALS_IN_FLIGHT_MAX : IN_FLIGHT_MAX, timeoutMillis, loop);
         }
         return turn.thenCompose(granted ->
                         send.apply(Math.max(1, timeoutMillis - (System.nanoTime() - begun) / 1_000_000)))
@@ -68,9 +72,10 @@ final class RequestQueues {
                 });
     }
 
-    private CompletableFuture<Void> acquire(Target target, long timeoutMillis, ScheduledExecutorService loop) {
+    private CompletableFuture<Void> acquire(
+            Target target, int inFlightMax, long timeoutMillis, ScheduledExecutorService loop) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        if (target.inFlight < IN_FLIGHT_MAX) {
+        if (target.inFlight < inFlightMax) {
             target.inFlight++;
             turn.complete(null);
         } else if (target.waiting.size() < WAITING_MAX) {

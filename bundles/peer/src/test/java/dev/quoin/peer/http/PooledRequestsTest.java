@@ -113,30 +113,41 @@ final class PooledRequestsTest {
     void requestsBeyondABurstWaitForItsConnectionsAndOtherPathsDoNot() throws Exception {
         burst();
         acceptBurst();
-        CompletableFuture<PeerResponse> expired = get("/leases", Duration.ofMillis(1));
-        CompletableFuture<PeerResponse> next = get("/leases");
-        CompletableFuture<PeerResponse> last = get("/leases");
+        CompletableFuture<PeerResponse> expired = get("/leases/internal", Duration.ofMillis(1));
+        CompletableFuture<PeerResponse> next = get("/leases/internal");
+        CompletableFuture<PeerResponse> last = get("/leases/internal");
         CompletableFuture<PeerResponse> other = get("/version");
         try (Socket connection = member.accept()) {
             answer(connection, "/version", other);
         }
         assertThatThrownBy(() -> expired.get(60, SECONDS)).hasMessageContaining("i/o timeout");
-        respond(accepted.get(0), "/leases");
-        answer(accepted.get(0), "/leases", next);
-        answer(accepted.get(0), "/leases", last);
+        respond(accepted.get(0), "/leases/internal");
+        answer(accepted.get(0), "/leases/internal", next);
+        answer(accepted.get(0), "/leases/internal", last);
+    }
+
+    @Test
+    void renewalsMayHaveMoreConnectionsThanOtherRequests() throws Exception {
+        List<CompletableFuture<PeerResponse>> responses =
+                Stream.generate(() -> get("/leases")).limit(BURST + 1).toList();
+        acceptBurst();
+        try (Socket connection = member.accept()) {
+            assertThat(requestLine(connection)).isEqualTo("GET /leases HTTP/1.1");
+            assertThat(responses).noneMatch(CompletableFuture::isDone);
+        }
     }
 
     @Test
     void closingFailsTheRequestsThatWait() throws Exception {
         burst();
         acceptBurst();
-        CompletableFuture<PeerResponse> waiting = get("/leases");
+        CompletableFuture<PeerResponse> waiting = get("/leases/internal");
         requests.close();
         assertThat(waiting).isCompletedExceptionally();
     }
 
     private List<CompletableFuture<PeerResponse>> burst() {
-        return Stream.generate(() -> get("/leases")).limit(BURST).toList();
+        return Stream.generate(() -> get("/leases/internal")).limit(BURST).toList();
     }
 
     private void acceptBurst() throws IOException {
@@ -149,7 +160,7 @@ final class PooledRequestsTest {
 
     private void answerBurst(List<CompletableFuture<PeerResponse>> responses) throws Exception {
         for (Socket connection : accepted) {
-            respond(connection, "/leases");
+            respond(connection, "/leases/internal");
         }
         for (CompletableFuture<PeerResponse> response : responses) {
             assertThat(response.get(60, SECONDS).status()).isEqualTo(200);

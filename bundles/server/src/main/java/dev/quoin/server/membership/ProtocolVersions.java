@@ -66,6 +66,12 @@ public final class ProtocolVersions {
         return membership.members().stream().anyMatch(member -> lastVersion(member.id()) == version);
     }
 
+    /** Whether a member has answered as etcd does. */
+    public boolean runsEtcd(long id) {
+        Peer peer = peers.get(id);
+        return peer != null && peer.settled() && peer.version() == NONE;
+    }
+
     private int lastVersion(long id) {
         Peer peer = peers.get(id);
         return peer == null ? NONE : peer.version();

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,18 +43,13 @@ public final class RenewalQueue {
      */
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The maximum number of unanswered renewals at a leader that takes no batches. Each needs a connection. */
-    static final int CONNECTIONS_MAX = 256;
-
-    /** The limit for all followers together. A Quoin 1.0 leader accepts 1,024 peer connections, and Raft needs some of them. */
-    private static final int CLUSTER_CONNECTIONS_MAX = 768;
-
     /** The pause after a failed attempt. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final RaftLoop loop;
     private final Membership membership;
     private final Renewals renewals;
+    private final RenewalConnections connections;
     private final RenewalSender sender;
     private final Timer timer;
     private final Clock clock;
@@ -80,6 +76,7 @@ public final class RenewalQueue {
     public RenewalQueue(
             RaftLoop loop,
             Membership membership,
+            LongPredicate runsEtcd,
             Renewals renewals,
             PeerRequests peers,
             Timer timer,
@@ -89,6 +86,7 @@ public final class RenewalQueue {
         this.membership = membership;
         this.renewals = renewals;
         this.sender = new RenewalSender(peers, Duration.ofMillis(timeoutMillis));
+        this.connections = new RenewalConnections(membership, runsEtcd);
         this.timer = timer;
         this.clock = clock;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -228,6 +226,7 @@ public final class RenewalQueue {
         term = loop.term();
         leaderTakesBatches = true;
         urlIndex = 0;
+        connections.leaderChanged();
         retryAtNanos = clock.nanos();
         List<Batch> open = new ArrayList<>(sent);
         for (int i = open.size() - 1; i >= 0; i--) {
@@ -238,8 +237,7 @@ public final class RenewalQueue {
     /** Returns 0 if no batch may be sent now. */
     private int nextBatchSize() {
         if (!leaderTakesBatches) {
-            int followers = Math.max(1, membership.members().size() - 1);
-            return sent.size() < CONNECTIONS_MAX && sent.size() * followers < CLUSTER_CONNECTIONS_MAX ? 1 : 0;
+            return sent.size() < connections.limit(leader) ? 1 : 0;
         }
         boolean mayLinger = !sent.isEmpty() && queued.groups() < RenewalBatches.LEASES_MAX;
         boolean waits =
@@ -294,6 +292,7 @@ public final class RenewalQueue {
     private final class Batch implements RenewalSender.Listener {
         private final List<List<Renewal>> items;
         private final int sentToUrlIndex;
+        private final long sentNanos = clock.nanos();
 
         Batch(List<List<Renewal>> items, int sentToUrlIndex) {
             this.items = items;
@@ -312,8 +311,11 @@ public final class RenewalQueue {
         @Override
         public void ended() {
             synchronized (RenewalQueue.this) {
-                boolean timedOut = sent.contains(this) && renewals().anyMatch(renewal -> renewal.hasFailed);
-                if ((requeue(this) || timedOut) && urlIndex == sentToUrlIndex) {
+                boolean current = sent.contains(this);
+                boolean failed = requeue(this) || renewals().anyMatch(renewal -> renewal.hasFailed);
+                if (current && !failed) {
+                    connections.answeredAfter(clock.nanos() - sentNanos);
+                } else if (current && urlIndex == sentToUrlIndex) {
                     urlIndex++;
                     pause();
                 }

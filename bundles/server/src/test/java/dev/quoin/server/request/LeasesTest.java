@@ -66,6 +66,7 @@ class LeasesTest {
                         new RenewalQueue(
                                 scripted.loop,
                                 members.membership,
+                                id -> false,
                                 new Renewals(
                                         () -> state.keyValues.lessor(),
                                         new LessorTerm(),

@@ -47,6 +47,7 @@ class RenewalQueueTest {
     private final LessorTerm primacy = new LessorTerm();
     private final List<Sent> sent = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
+    private boolean leaderRunsEtcd = true;
     private KeyValueState state;
     private Renewals renewals;
     private RenewalQueue queue;
@@ -71,7 +72,14 @@ class RenewalQueueTest {
                 new LeaseCheckpoints(state.keyValues::lessor, proposals, false),
                 clock);
         queue = new RenewalQueue(
-                scripted.loop, members.membership, renewals, peers, executors.timer("timer"), clock, 7_000);
+                scripted.loop,
+                members.membership,
+                id -> leaderRunsEtcd,
+                renewals,
+                peers,
+                executors.timer("timer"),
+                clock,
+                7_000);
         scripted.leads(2);
     }
 
@@ -94,8 +102,8 @@ class RenewalQueueTest {
     void sendsAnEtcdLeaderOneRenewalAtATimeOnEachConnection() throws Exception {
         renew(20_000);
         takeSent().forEach(batch -> batch.answer(404, new byte[0]));
-        assertThat(sent).hasSize(RenewalQueue.CONNECTIONS_MAX);
-        for (int roundTrip = 0; roundTrip <= 20_000 / RenewalQueue.CONNECTIONS_MAX; roundTrip++) {
+        assertThat(sent).hasSize(RenewalConnections.ETCD_MIN);
+        for (int roundTrip = 0; roundTrip <= 20_000 / RenewalConnections.ETCD_MIN; roundTrip++) {
             for (Sent single : takeSent()) {
                 assertThat(single.request().path()).isEqualTo("/leases");
                 long id =
@@ -113,7 +121,19 @@ class RenewalQueueTest {
     }
 
     @Test
+    void usesMoreConnectionsToADistantEtcdLeaderButNotToOneThatHasBecomeSlow() {
+        renew(20_000);
+        takeSent().forEach(batch -> batch.answer(404, new byte[0]));
+        for (int millis : List.of(200, 900)) {
+            executors.pass(Duration.ofMillis(millis));
+            takeSent().forEach(single -> single.answer(404, new byte[0]));
+            assertThat(sent.size()).isEqualTo(2_000);
+        }
+    }
+
+    @Test
     void theFollowersOfALargeClusterLeaveTheLeaderConnectionsForRaft() {
+        leaderRunsEtcd = false;
         members.voters(4, 5);
         renew(2_000);
         takeSent().forEach(batch -> batch.answer(404, new byte[0]));
