@@ -25,6 +25,8 @@ final class RenewalConnections {
     /** The shortest time in which this leader has answered, or -1. An average would add connections to an overloaded leader. */
     private long roundTripMillis = -1;
 
+    private long etcdLimit = ETCD_MIN;
+
     RenewalConnections(Membership membership, LongPredicate runsEtcd) {
         this.membership = membership;
         this.runsEtcd = runsEtcd;
@@ -32,16 +34,20 @@ final class RenewalConnections {
 
     long limit(long leader) {
         return runsEtcd.test(leader)
-                ? Math.max(ETCD_MIN, Math.min(roundTripMillis * ETCD_PER_MILLISECOND, ETCD_MAX))
+                ? etcdLimit
                 : QUOIN_CLUSTER_MAX / Math.max(1, membership.members().size() - 1);
     }
 
     void answeredAfter(long nanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
         roundTripMillis = roundTripMillis < 0 ? millis : Math.min(roundTripMillis, millis);
+        // The limit grows by one for each answer, because the first answers include the time to connect.
+        long wanted = Math.min(roundTripMillis * ETCD_PER_MILLISECOND, ETCD_MAX);
+        etcdLimit = Math.max(ETCD_MIN, Math.min(etcdLimit + 1, wanted));
     }
 
     void leaderChanged() {
         roundTripMillis = -1;
+        etcdLimit = ETCD_MIN;
     }
 }

@@ -328,6 +328,7 @@ public final class RenewalQueue {
             synchronized (RenewalQueue.this) {
                 if (requeue(this)) {
                     leaderTakesBatches = false;
+                    connections.answeredAfter(clock.nanos() - sentNanos);
                 }
             }
             dispatch();

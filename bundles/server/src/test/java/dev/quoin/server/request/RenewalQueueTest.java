@@ -122,13 +122,13 @@ class RenewalQueueTest {
 
     @Test
     void usesMoreConnectionsToADistantEtcdLeaderButNotToOneThatHasBecomeSlow() {
-        renew(20_000);
-        takeSent().forEach(batch -> batch.answer(404, new byte[0]));
-        for (int millis : List.of(200, 900)) {
+        // One lone renewal and full batches are all sent at the same time.
+        renew(1 + 9 * RenewalBatches.LEASES_MAX);
+        for (int millis : List.of(200, 200, 900, 900, 900)) {
             executors.pass(Duration.ofMillis(millis));
-            takeSent().forEach(single -> single.answer(404, new byte[0]));
-            assertThat(sent.size()).isEqualTo(2_000);
+            takeSent().forEach(request -> request.answer(404, new byte[0]));
         }
+        assertThat(sent.size()).isEqualTo(2_000);
     }
 
     @Test
