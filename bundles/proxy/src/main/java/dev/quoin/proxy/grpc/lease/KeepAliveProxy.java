@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,17 +66,20 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
             ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Metadata headers) {
         Caller caller = Caller.of(headers);
         Upstream upstream = upstreams.apply(caller);
-        KeepAliveStream stream = new KeepAliveStream(call, loop, CallContext.memory(), RENEWAL_BYTES) {
+        // On the loop, the stream would change threads twice for each request before it could read the next.
+        Executor serial = new SynchronizationContext(
+                (thread, failure) -> call.close(Status.INTERNAL.withCause(failure), new Metadata()));
+        KeepAliveStream stream = new KeepAliveStream(call, serial, CallContext.memory(), RENEWAL_BYTES) {
             @Override
             protected void renew(long leaseId, Renewal renewal) {
                 Key key = new Key(caller.identity(), caller.requireLeader(), leaseId);
-                Futures.onDone(nextRenewal(key, upstream), (response, failure) -> {
+                loop.execute(() -> Futures.onDone(nextRenewal(key, upstream), (response, failure) -> {
                     if (failure == null) {
                         renewal.succeed(response);
                     } else {
                         renewal.fail(forClient(Status.fromThrowable(failure)));
                     }
-                });
+                }));
             }
         };
         stream.start();
