@@ -17,6 +17,7 @@ import java.util.function.LongFunction;
  * Limits the requests in flight to each target, and starts the others in the order of their arrival. Each request in
  * flight takes a connection, of which the other member accepts a limited number, Raft's streams included. Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // the futures are compared by identity
 final class RequestQueues {
     static final int IN_FLIGHT_MAX = 256;
 

@@ -14,6 +14,7 @@ import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseLeasesRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
+import io.grpc.stub.CallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,6 +49,7 @@ class ManyRenewalsTest {
     /** When each lease is due for renewal, in {@link System#nanoTime}. */
     private final Map<Long, Long> due = new ConcurrentHashMap<>();
 
+    private final DelayRelays relays = new DelayRelays(Duration.ofMillis(60));
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -56,11 +58,12 @@ class ManyRenewalsTest {
     @AfterEach
     void stop() {
         timer.shutdownNow();
+        relays.close();
     }
 
     @Test
     void noLeaseExpiresAtAnyMemberThroughChangesOfLeader() throws Exception {
-        try (Cluster cluster = Cluster.linked(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD), member -> {})
+        try (Cluster cluster = Cluster.of(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), relays::add)
                         .start();
                 Server proxy = CommandLines.grpcProxy(
                         Kind.QUOIN,
@@ -71,14 +74,11 @@ class ManyRenewalsTest {
             Server second = cluster.member(1);
             proxy.awaitAnswer("/health", "true");
             cluster.moveLeaderTo(first);
-            cluster.links().roundTrip(Duration.ofMillis(60));
             try (OneStream stream = new OneStream(first)) {
-                grant(client);
+                grant(client, LEASES);
                 hold(client, "at the leader");
-                cluster.moveLeaderTo(cluster.member(2));
-                hold(client, "at the follower of an etcd leader");
                 cluster.moveLeaderTo(second);
-                hold(client, "at the follower of a Quoin leader");
+                hold(client, "at a follower");
                 second.pause();
                 hold(client, "after the leader has hung");
                 second.resume();
@@ -110,12 +110,28 @@ class ManyRenewalsTest {
         }
     }
 
+    /** An etcd leader takes one HTTP request for each renewal, so the processors limit the number of leases here. */
+    @Test
+    void aFollowerKeepsThousandsOfLeasesAliveAtAnEtcdLeader() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD), relays::add)
+                        .start();
+                Client client = connect(cluster.member(0));
+                OneStream stream = new OneStream(cluster.member(0))) {
+            cluster.moveLeaderTo(cluster.member(1));
+            grant(client, 5_000);
+            hold(client, "under an etcd leader");
+            cluster.moveLeaderTo(cluster.member(2));
+            hold(client, "under the next etcd leader");
+            assertThat(stream.ended).isNotDone();
+        }
+    }
+
     private static Client connect(Server server) {
         return Client.builder().endpoints(List.of(server.endpoint())).build();
     }
 
-    private void grant(Client client) {
-        for (long from = 1; from <= LEASES; from += GRANTS_AT_ONCE) {
+    private void grant(Client client, int count) {
+        for (long from = 1; from <= count; from += GRANTS_AT_ONCE) {
             LongStream.range(from, from + GRANTS_AT_ONCE)
                     .mapToObj(id -> client.call(
                             LeaseGrpc.getLeaseGrantMethod(),
@@ -128,13 +144,13 @@ class ManyRenewalsTest {
         }
     }
 
-    private static void hold(Client client, String where) throws IOException {
+    private void hold(Client client, String where) throws IOException {
         Await.millis(HOLD_MILLIS);
         assertThat(client.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
                         .join()
                         .getLeasesCount())
                 .as("leases left %s", where)
-                .isEqualTo(LEASES);
+                .isEqualTo(due.size());
     }
 
     /** Renews as etcd's Go client does: twice a second it sends all leases that are due, including those that are unanswered. */
@@ -149,12 +165,16 @@ class ManyRenewalsTest {
                     .endpoints(List.of(server.endpoint()))
                     .executor(Runnable::run)
                     .build();
-            StreamObserver<LeaseKeepAliveRequest> requests =
+            var requests = (CallStreamObserver<LeaseKeepAliveRequest>)
                     LeaseGrpc.newStub(client.channel()).leaseKeepAlive(this);
             sending = timer.scheduleWithFixedDelay(() -> send(requests), 0, 500, TimeUnit.MILLISECONDS);
         }
 
-        private void send(StreamObserver<LeaseKeepAliveRequest> requests) {
+        private void send(CallStreamObserver<LeaseKeepAliveRequest> requests) {
+            // Go's client blocks while the flow-control window is closed.
+            if (!requests.isReady()) {
+                return;
+            }
             long now = System.nanoTime();
             due.forEach((id, time) -> {
                 if (now - time >= 0) {
