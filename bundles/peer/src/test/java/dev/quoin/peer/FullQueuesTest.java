@@ -66,7 +66,7 @@ final class FullQueuesTest {
     @Test
     void theStreamOfAppendsHoldsAllThatALeaderHasInFlight() {
         attachStuckStream("msgapp", append(0));
-        long mebibytesInFlight = Math.min(64, Runtime.getRuntime().maxMemory() / 32 >> 20);
+        long mebibytesInFlight = Math.min(64, (Runtime.getRuntime().maxMemory() / 32) >> 20);
         for (int index = 1; index <= mebibytesInFlight + 1; index++) {
             one.transport().send(List.of(append(index)));
         }
