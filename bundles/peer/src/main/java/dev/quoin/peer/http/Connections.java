@@ -27,9 +27,6 @@ public final class Connections implements AutoCloseable {
     /** Enough to keep all connections of a burst on one path for the next burst, beside those of other paths. */
     private static final int IDLE_MAX = RequestQueues.RENEWALS_IN_FLIGHT_MAX + RequestQueues.IN_FLIGHT_MAX;
 
-    /** A Quoin member computes TLS handshakes on the event loops of its Raft streams, so hundreds at once could depose it. */
-    static final int HANDSHAKES_MAX = 16;
-
     private final Dialer dialer;
     private final MemberUrl url;
     private final LongSupplier dialMillis;
@@ -37,11 +34,8 @@ public final class Connections implements AutoCloseable {
     /** The requests that wait for a handshake to end or a connection to become idle. Callers limit their requests in flight. */
     private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
 
+    private final HandshakeLimit handshakeLimit = new HandshakeLimit();
     private int handshakes;
-
-    /** The shortest time from a request to its response, or -1 before the first response. */
-    private long roundTripMillis = -1;
-
     private boolean closed;
 
     private record Idle(Channel channel, ScheduledFuture<?> end) {}
@@ -75,35 +69,33 @@ public final class Connections implements AutoCloseable {
 
     private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         synchronized (this) {
-            if (url.secure() && handshakes >= handshakesMax()) {
+            if (url.secure() && handshakes >= handshakeLimit.get()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();
                 waiting.add(turn);
                 return turn.thenCompose(granted -> send(request, timeoutMillis, bodyBytesMax));
             }
             handshakes++;
         }
+        long dialedNanos = System.nanoTime();
         return dialer.dial(url, Math.min(dialMillis.getAsLong(), timeoutMillis))
-                .whenComplete((channel, failure) -> handshakeEnded(failure))
+                .whenComplete((channel, failure) -> handshakeEnded(dialedNanos, failure))
                 .thenCompose(channel -> exchange(channel, request.get(), timeoutMillis, bodyBytesMax));
     }
 
-    /** A handshake with a distant member mostly waits for the network, so each millisecond of a round trip allows for one. */
-    private long handshakesMax() {
-        return Math.max(HANDSHAKES_MAX, roundTripMillis);
-    }
-
-    private synchronized void answeredAfter(long millis) {
-        roundTripMillis = roundTripMillis < 0 ? millis : Math.min(roundTripMillis, millis);
+    private static long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
     /** The waiting requests share a failure, because they would otherwise wait for one connect timeout after another. */
-    private void handshakeEnded(@Nullable Throwable failure) {
+    private void handshakeEnded(long dialedNanos, @Nullable Throwable failure) {
         List<CompletableFuture<Void>> failed = List.of();
         synchronized (this) {
             handshakes--;
             if (failure != null) {
                 failed = List.copyOf(waiting);
                 waiting.clear();
+            } else {
+                handshakeLimit.connectedAfter(millisSince(dialedNanos), !waiting.isEmpty());
             }
         }
         if (failure == null) {
@@ -120,7 +112,7 @@ public final class Connections implements AutoCloseable {
     }
 
     private synchronized @Nullable CompletableFuture<Void> nextTurn() {
-        return handshakes < handshakesMax() || !idle.isEmpty() ? waiting.poll() : null;
+        return handshakes < handshakeLimit.get() || !idle.isEmpty() ? waiting.poll() : null;
     }
 
     private CompletableFuture<Response> exchange(
@@ -142,7 +134,7 @@ public final class Connections implements AutoCloseable {
         return answer.whenComplete((given, failure) -> {
             deadline.cancel(false);
             if (given != null && given.reusable()) {
-                answeredAfter(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos));
+                handshakeLimit.answeredAfter(millisSince(sentNanos));
                 keep(channel);
                 resumeWaiting();
             } else {

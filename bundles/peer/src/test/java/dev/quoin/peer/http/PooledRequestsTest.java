@@ -98,7 +98,7 @@ final class PooledRequestsTest {
         for (CompletableFuture<PeerResponse> response : responses) {
             assertThatThrownBy(() -> response.get(60, SECONDS)).hasCauseInstanceOf(IOException.class);
         }
-        assertThat(handshakes).hasValue(Connections.HANDSHAKES_MAX);
+        assertThat(handshakes).hasValue(HandshakeLimit.INITIAL);
     }
 
     @Test

@@ -46,6 +46,9 @@ public final class RenewalQueue {
     /** The pause after a failed attempt. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** A queue of more renewals than this is searched for time-outs only once a second, since the timer's thread also ticks Raft. */
+    private static final int LONG_QUEUE = 1_000;
+
     private final RaftLoop loop;
     private final Membership membership;
     private final Renewals renewals;
@@ -70,6 +73,7 @@ public final class RenewalQueue {
     private int urlIndex;
     private long lastSentNanos;
     private long retryAtNanos;
+    private long lastPollNanos;
     private boolean dispatchScheduled;
     private boolean stopped;
 
@@ -91,6 +95,7 @@ public final class RenewalQueue {
         this.clock = clock;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         this.retryAtNanos = clock.nanos();
+        this.lastPollNanos = retryAtNanos;
     }
 
     /**
@@ -115,6 +120,12 @@ public final class RenewalQueue {
     /** Fails the renewals whose time-out has passed. It is called periodically. */
     public void poll() {
         long now = clock.nanos();
+        synchronized (this) {
+            if (queued.items() > LONG_QUEUE && now - lastPollNanos < TimeUnit.SECONDS.toNanos(1)) {
+                return;
+            }
+            lastPollNanos = now;
+        }
         fail(renewal -> now - renewal.deadlineNanos >= 0, loop.leader() == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT);
         dispatch();
     }
