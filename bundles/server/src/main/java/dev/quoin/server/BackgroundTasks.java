@@ -3,18 +3,18 @@ package dev.quoin.server;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.server.Caller;
 import dev.quoin.server.apply.HeapLimit;
-import dev.quoin.server.background.AutoCompaction;
-import dev.quoin.server.background.Compactor;
-import dev.quoin.server.background.LeaseExpiry;
-import dev.quoin.server.background.OrphanedAlarms;
-import dev.quoin.server.background.SpaceWatch;
-import dev.quoin.server.background.TaskFailures;
-import dev.quoin.server.background.V2Expiry;
+import dev.quoin.server.concurrent.MemberExecutors.Timer;
+import dev.quoin.server.concurrent.TaskFailures;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.integrity.Integrity;
-import dev.quoin.server.loop.MemberExecutors.Timer;
+import dev.quoin.server.service.kv.AutoCompaction;
+import dev.quoin.server.service.kv.Compactor;
+import dev.quoin.server.service.lease.LeaseExpiry;
+import dev.quoin.server.service.maintenance.OrphanedAlarms;
+import dev.quoin.server.service.maintenance.SpaceWatch;
+import dev.quoin.server.service.v2.V2Expiry;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules a member's periodic tasks. */

@@ -11,7 +11,7 @@ import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.http.DebugVarsHandler;
 import dev.quoin.server.http.Health;
 import dev.quoin.server.http.HealthHandler;
-import dev.quoin.server.http.ReadyHandler;
+import dev.quoin.server.http.ProbeHandler;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.http.VersionHandler;
 import dev.quoin.server.http.Versions;
@@ -44,7 +44,7 @@ public final class ClientRoutes implements HttpHandler {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final HealthHandler health;
-    private final ReadyHandler ready;
+    private final ProbeHandler ready;
 
     private volatile @Nullable MemberComponent member;
 
@@ -61,7 +61,7 @@ public final class ClientRoutes implements HttpHandler {
     public ClientRoutes() {
         Supplier<Optional<Health>> source = this::health;
         health = new HealthHandler(source, this::waitingFor, meters);
-        ready = new ReadyHandler(
+        ready = new ProbeHandler(
                 source, this::waitingFor, this::absence, this::settingsProblems, this::filters, meters);
     }
 

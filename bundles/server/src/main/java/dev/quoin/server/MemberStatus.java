@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.dispatch.MemberRequests;
+import dev.quoin.server.dispatch.RequestSource;
 import dev.quoin.server.http.Versions;
 import dev.quoin.server.membership.EtcdRelease;
-import dev.quoin.server.scope.MemberRequests;
-import dev.quoin.server.scope.RequestSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.quoin.server;
 
-import dev.quoin.server.scope.MemberRequests;
-import dev.quoin.server.scope.RequestSource;
-import dev.quoin.server.scope.Scope;
+import dev.quoin.server.dispatch.MemberRequests;
+import dev.quoin.server.dispatch.RequestSource;
+import dev.quoin.server.dispatch.Scope;
 
 /** A member that takes requests before it is ready, through the same dispatcher and authoriser as a bundle's. */
 record UngatedMember(EtcdServer member) implements RequestSource {

@@ -16,13 +16,13 @@ record PackageLogLevels(Map<String, LogLevel> levels) {
 
     /** Logger names below {@code dev.quoin}. The longest name that matches a logger wins. */
     private static final Map<String, List<String>> LOGGERS = Map.ofEntries(
-            Map.entry("alarm", List.of("server.apply.Alarms", "server.request.NoSpaceAlarm")),
-            Map.entry("auth", List.of("auth", "server.enforcement")),
-            Map.entry("compactor", List.of("server.background.Compactor")),
+            Map.entry("alarm", List.of("server.apply.Alarms", "server.proposal.NoSpaceAlarm")),
+            Map.entry("auth", List.of("auth", "server.service.auth")),
+            Map.entry("compactor", List.of("server.service.kv.Compactor")),
             Map.entry("discovery", List.of("discovery")),
             Map.entry("embed", List.of("endpoint")),
             Map.entry("etcdserver", List.of("server")),
-            Map.entry("etcdserver/api/etcdhttp", List.of("server.http")),
+            Map.entry("etcdserver/api/etcdhttp", List.of("server.http", "server.service.cluster.MembersHandler")),
             Map.entry("etcdserver/api/v2http", List.of("v2")),
             Map.entry("etcdserver/api/v3rpc", List.of("v3")),
             Map.entry("etcdserver/auth", List.of("v2.auth")),
@@ -30,7 +30,7 @@ record PackageLogLevels(Map<String, LogLevel> levels) {
             Map.entry("mvcc", List.of("mvcc")),
             Map.entry("mvcc/backend", List.of("backend")),
             Map.entry("proxy/httpproxy", List.of("proxy")),
-            Map.entry("raft", List.of("raft", "server.loop")),
+            Map.entry("raft", List.of("raft", "server.raft", "server.concurrent")),
             Map.entry("rafthttp", List.of("peer", "server.peers")),
             Map.entry("snap", List.of("snapshot")),
             Map.entry("wal", List.of("wal")));

@@ -9,7 +9,7 @@ import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.scope.Dispatcher;
+import dev.quoin.server.dispatch.Dispatcher;
 
 /** A {@link Member} without a supervisor or a framework. */
 record ServedMember(EtcdServer server, Dispatcher requests, WatchRequests watches) implements Member {

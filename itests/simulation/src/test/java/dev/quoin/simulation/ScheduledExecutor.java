@@ -1,6 +1,6 @@
 package dev.quoin.simulation;
 
-import dev.quoin.server.loop.SerialExecutor;
+import dev.quoin.server.concurrent.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.quoin.simulation;
 
 import dev.quoin.mvcc.work.Workers;
-import dev.quoin.server.loop.MemberExecutors;
-import dev.quoin.server.loop.SerialExecutor;
+import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

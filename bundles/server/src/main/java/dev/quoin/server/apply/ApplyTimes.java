@@ -3,7 +3,7 @@ package dev.quoin.server.apply;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.server.loop.Applier;
+import dev.quoin.server.raft.Applier;
 import java.util.Arrays;
 import java.util.List;
 

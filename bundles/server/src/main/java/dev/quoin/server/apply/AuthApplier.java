@@ -5,8 +5,8 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.login.Sessions;
-import dev.quoin.server.policy.Authorizer;
+import dev.quoin.server.access.login.Sessions;
+import dev.quoin.server.access.policy.Authorizer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

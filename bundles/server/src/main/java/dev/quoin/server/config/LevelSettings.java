@@ -3,7 +3,7 @@ package dev.quoin.server.config;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.server.loop.LoopSettings;
+import dev.quoin.server.raft.LoopSettings;
 import java.util.random.RandomGenerator;
 
 /** The settings of the other bundles: the operator's options where they are set, and otherwise the level's defaults. */

@@ -12,9 +12,9 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
-import dev.quoin.server.filter.FilterChain;
-import dev.quoin.server.login.Authenticators;
-import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.access.filter.FilterChain;
+import dev.quoin.server.access.login.Authenticators;
+import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

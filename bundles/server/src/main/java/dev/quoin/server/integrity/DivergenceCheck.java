@@ -4,7 +4,7 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.server.integrity.PeerHashes.PeerHash;
-import dev.quoin.server.request.Workers;
+import dev.quoin.server.proposal.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

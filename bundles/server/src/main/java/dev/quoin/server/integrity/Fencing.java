@@ -4,7 +4,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Conditions.Condition;
-import dev.quoin.server.request.Workers;
+import dev.quoin.server.proposal.Workers;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RunningHash;
 import dev.quoin.server.integrity.PeerHashes.PeerHash;
 import dev.quoin.server.membership.MemberIds;
-import dev.quoin.server.request.Workers;
+import dev.quoin.server.proposal.Workers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.server.config.FreeSpace;
-import dev.quoin.server.loop.LogWriter;
+import dev.quoin.server.raft.LogWriter;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -13,7 +13,7 @@ import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.membership.MemberInquiry;
-import dev.quoin.server.request.Workers;
+import dev.quoin.server.proposal.Workers;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

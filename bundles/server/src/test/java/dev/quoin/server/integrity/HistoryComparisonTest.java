@@ -11,7 +11,7 @@ import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.membership.MemberInquiry;
-import dev.quoin.server.request.Workers;
+import dev.quoin.server.proposal.Workers;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;

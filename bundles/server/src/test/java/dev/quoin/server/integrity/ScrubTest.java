@@ -18,7 +18,7 @@ import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.Conditions;
-import dev.quoin.server.request.Workers;
+import dev.quoin.server.proposal.Workers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

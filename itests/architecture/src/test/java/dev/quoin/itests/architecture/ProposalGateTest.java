@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** What is proposed passes the list of forms that the cluster's version knows, and changes of membership are of one form. */
 final class ProposalGateTest {
-    private static final String LOOP = "dev.quoin.server.loop.RaftLoop";
-    private static final String GATE = "dev.quoin.server.request.Proposals";
-    private static final String SCHEDULER = "dev.quoin.server.request.ProposalScheduler";
-    private static final String FORWARDED = "dev.quoin.server.loop.ForwardedProposals";
+    private static final String LOOP = "dev.quoin.server.raft.RaftLoop";
+    private static final String GATE = "dev.quoin.server.proposal.Proposals";
+    private static final String SCHEDULER = "dev.quoin.server.proposal.ProposalScheduler";
+    private static final String FORWARDED = "dev.quoin.server.raft.ForwardedProposals";
 
     private static JavaClasses server = new ClassFileImporter().importClasses();
 

@@ -1,0 +1,69 @@
+package dev.quoin.server.access;
+
+import com.google.protobuf.Message;
+import dev.quoin.api.server.Caller;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.server.access.policy.Requirement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request on its way through the {@link AuthorizationFilter}.
+ *
+ * @param method the RPC's name, for the audit log and for filters
+ * @param request null for an action that is not a v3 request, which no filter sees
+ * @param stream the stream on which the call creates a watcher; null for any other call
+ */
+public record Call(
+        Caller caller,
+        String method,
+        @Nullable Message request,
+        Kind kind,
+        Requirement requirement,
+        @Nullable CountedWatchStream stream) {
+    public Call(Caller caller, String method, @Nullable Message request, Kind kind, Requirement requirement) {
+        this(caller, method, request, kind, requirement, null);
+    }
+
+    public static Call range(Caller caller, String method, RangeRequest request) {
+        Kind kind = request.getSerializable() ? Kind.LOCAL_READ : Kind.READ;
+        return new Call(caller, method, request, kind, access -> access.read(request.getKey(), request.getRangeEnd()));
+    }
+
+    /** How a request is served. */
+    public enum Kind {
+        /** Reads the cluster's current state. */
+        READ,
+        /** Reads this member's state, also without a quorum. */
+        LOCAL_READ,
+        /** Changes the cluster's state. */
+        WRITE,
+        /** Is audited like a write, but authorised on this member's state without a quorum. */
+        LOCAL_ACTION;
+
+        /** A transaction that writes at no depth is a read, whether or not it goes through the log. */
+        public static Kind of(TxnRequest txn) {
+            Kind kind = LOCAL_READ;
+            int successes = txn.getSuccessCount();
+            for (int i = 0; i < successes + txn.getFailureCount(); i++) {
+                RequestOp op = i < successes ? txn.getSuccess(i) : txn.getFailure(i - successes);
+                if (op.hasRequestTxn() ? of(op.getRequestTxn()) == WRITE : !op.hasRequestRange()) {
+                    return WRITE;
+                }
+                if (!op.getRequestRange().getSerializable()) {
+                    kind = READ;
+                }
+            }
+            return kind;
+        }
+
+        boolean linearizable() {
+            return this == READ || this == WRITE;
+        }
+
+        boolean reads() {
+            return this == READ || this == LOCAL_READ;
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quoin.server.access.filter;
+
+import java.util.Map;
+import java.util.Set;
+
+/** What the framework knows of the bundles that provide filters. Bundles are named by their symbolic names. Any thread. */
+interface FilterBundles {
+
+    /** The state of a bundle whose filter is not registered. */
+    enum Status {
+        /** It is uninstalled, or was stopped by Quoin's command. */
+        REMOVED,
+        /** It is not active, and the framework is not going to start it. */
+        STOPPED,
+        /** It is starting or stopping, the framework is going to start it, or the framework is stopping. */
+        CHANGING,
+        /** It is active, and has a filter component that waits for a service, is being activated, or has failed. */
+        WAITING,
+        /** It is active, and has no such component. */
+        RUNNING
+    }
+
+    String name(long bundleId);
+
+    boolean isActive(String bundle);
+
+    /** Whether Quoin is updating or starting bundles, so that any service may be gone for a moment. */
+    boolean updating();
+
+    /** May block. {@code bound} has the ids of the components that the member has bound. */
+    Status status(String bundle, Set<Long> bound);
+
+    /** The filters that bundles declare and that are not bound yet. May block. */
+    Map<FilterId, Selection> declared(Set<Long> bound);
+
+    /** For a member outside a framework: a filter that is unregistered is gone. */
+    final class None implements FilterBundles {
+        @Override
+        public String name(long bundleId) {
+            return "bundle-" + bundleId;
+        }
+
+        @Override
+        public boolean isActive(String bundle) {
+            return true;
+        }
+
+        @Override
+        public boolean updating() {
+            return false;
+        }
+
+        @Override
+        public Status status(String bundle, Set<Long> bound) {
+            return Status.REMOVED;
+        }
+
+        @Override
+        public Map<FilterId, Selection> declared(Set<Long> bound) {
+            return Map.of();
+        }
+    }
+}

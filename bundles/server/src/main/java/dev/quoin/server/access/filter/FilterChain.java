@@ -1,0 +1,127 @@
+package dev.quoin.server.access.filter;
+
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.server.access.filter.FilterTable.Link;
+import dev.quoin.server.concurrent.MemberExecutors;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes each request through the filters in the order of their ranking, and holds it at one that is absent or defers it. It
+ * outlasts restarts of the member. Any thread.
+ */
+public final class FilterChain implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FilterChain.class);
+
+    /** A deferred request pauses for a quarter of the time that it has waited, up to this. */
+    private static final long PAUSE_MILLIS_MAX = 500;
+
+    private final FilterTable table;
+    private final HeldRequests held;
+
+    /** For a member outside a framework. */
+    public FilterChain(MemberExecutors executors) {
+        this(executors, new FilterBundles.None(), Meters.NONE);
+    }
+
+    FilterChain(MemberExecutors executors, FilterBundles bundles, Meters meters) {
+        this.table = new FilterTable(executors, bundles, meters);
+        this.held = new HeldRequests(executors);
+        meters.gauge(
+                "quoin_filter_held_requests",
+                "The number of requests that wait for an absent filter, or that a filter has deferred.",
+                held::count);
+        meters.gauge(
+                "quoin_filter_problems",
+                "The number of request filters that are missing or have calls that do not return.",
+                () -> table.states().stream()
+                        .filter(state -> state.failsReadiness() || state.condition() == FilterState.Condition.DEGRADED)
+                        .count());
+    }
+
+    /** For a member in a framework. */
+    public static FilterChain inFramework(FrameworkBundles bundles, MemberExecutors executors, Meters meters) {
+        return new FilterChain(executors, bundles, meters);
+    }
+
+    /** Adds a filter with the properties of its service, or takes the changed properties of a known one. */
+    public void put(RequestFilter filter, Map<String, ?> properties) {
+        table.put(filter, properties);
+    }
+
+    /** Its running calls get a bounded time to finish. Other requests wait if it is expected back, and else pass on. */
+    public void remove(Map<String, ?> properties) {
+        table.remove(properties);
+    }
+
+    /** Sets the bundles without whose filters requests wait, whatever the reason. */
+    public void require(List<String> bundles) {
+        table.require(bundles);
+    }
+
+    /** Makes requests wait for the filters that have not started yet. To be called before the member serves; may block. */
+    public void expectDeclared() {
+        table.expectDeclared();
+    }
+
+    public List<FilterState> states() {
+        return table.states();
+    }
+
+    /** Whether every request passes at once. */
+    public boolean isEmpty() {
+        return table.links().isEmpty();
+    }
+
+    /** Runs {@code serve} if no filter refuses the request, and fails the reply otherwise. Does not block. */
+    public void check(ClientRequest request, Reply<?> reply, Runnable serve) {
+        proceed(new Passage(this, request, reply, serve));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the table makes a new list for each change
+    void proceed(Passage passage) {
+        List<Link> links = table.links();
+        for (Link link : links) {
+            FilterRunner runner = link.runner();
+            if (passage.passed.contains(runner) || !link.selection().includes(passage.request)) {
+                continue;
+            }
+            if (runner == null) {
+                held.hold(passage, link.id().bundle(), () -> table.links() != links);
+            } else {
+                runner.submit(passage);
+            }
+            return;
+        }
+        try {
+            passage.serve.run();
+        } catch (RuntimeException | Error e) {
+            // This may be a filter's thread, where the API bundle that made the call cannot catch the exception.
+            LOG.atError()
+                    .addKeyValue("method", passage.request.method())
+                    .setCause(e)
+                    .log("failed to serve a request");
+            passage.reply.failed(
+                    new MemberException(EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
+        }
+    }
+
+    void defer(Passage passage, String filter) {
+        long due = passage.heldMillis + Math.min(passage.heldMillis / 4, PAUSE_MILLIS_MAX);
+        held.hold(passage, filter, () -> passage.heldMillis > due);
+    }
+
+    /** Fails the requests that are held, and those that would be. */
+    @Override
+    public void close() {
+        table.close();
+        held.close();
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quoin.server.access.filter;
+
+import dev.quoin.api.server.FilterState.Condition;
+import dev.quoin.server.access.filter.FilterBundles.Status;
+
+/** The texts for a filter that is absent or hangs. {@code /readyz} shows them without authentication, so they name no user. */
+final class FilterProblems {
+    private FilterProblems() {}
+
+    static String hangs(FilterId id, Condition condition) {
+        return subject(id)
+                + (condition == Condition.HUNG
+                        ? " hangs, so its requests are refused"
+                        : " has calls that do not return")
+                + " (quoin bundle update " + id.shortBundle() + " restarts it, and quoin bundle stop removes it)";
+    }
+
+    static String updating(FilterId id) {
+        return subject(id) + " is being updated, and its requests wait";
+    }
+
+    static String missing(FilterId id, boolean required, Status status) {
+        String cause =
+                switch (status) {
+                    case WAITING -> "its component waits for a service or has failed";
+                    case RUNNING -> "its bundle has not registered it";
+                    case CHANGING, STOPPED, REMOVED -> "its bundle is not running";
+                };
+        return subject(id) + " is missing, and its requests wait: " + cause + " ("
+                + (required ? "--required-filters names it" : "quoin bundle stop " + id.shortBundle() + " removes it")
+                + ")";
+    }
+
+    private static String subject(FilterId id) {
+        return id.name().isEmpty()
+                ? "the request filter of " + id.bundle()
+                : "the request filter " + id.name() + " of " + id.bundle();
+    }
+}

@@ -1,0 +1,100 @@
+package dev.quoin.server.dispatch;
+
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The watches that one bundle has registered with the member, which end when the bundle stops. Any thread. */
+public final class Scope implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scope.class);
+
+    /** A v3 watch stream or a v2 watch. */
+    interface Registration {
+        /** Removes the watch from the member, and notifies the bundle. */
+        void end();
+    }
+
+    private final RequestSource source;
+    private final Consumer<Throwable> failures;
+    private final Set<Registration> registrations = new LinkedHashSet<>();
+    private boolean closed;
+
+    /** @param bundle the bundle's name, for the log */
+    public Scope(RequestSource source, String bundle) {
+        this(
+                source,
+                failure -> LOG.atError()
+                        .addKeyValue("bundle", bundle)
+                        .setCause(failure)
+                        .log("a bundle's callback failed; ended its call"));
+    }
+
+    /** @param failures takes what the bundle's callbacks throw */
+    public Scope(RequestSource source, Consumer<Throwable> failures) {
+        this.source = source;
+        this.failures = failures;
+    }
+
+    RequestSource source() {
+        return source;
+    }
+
+    /** The member's services; throws unless it is ready. */
+    MemberRequests require() throws MemberException {
+        MemberRequests member = source.serving();
+        if (member == null) {
+            throw notServing();
+        }
+        return member;
+    }
+
+    MemberException notServing() {
+        String step = source.waitingFor();
+        return step.isEmpty()
+                ? new MemberException(EtcdError.STOPPED)
+                : new MemberException(EtcdError.STOPPED, "the member is starting: " + step);
+    }
+
+    synchronized void add(Registration registration) throws MemberException {
+        if (closed) {
+            throw new MemberException(EtcdError.STOPPED);
+        }
+        registrations.add(registration);
+    }
+
+    synchronized void remove(Registration registration) {
+        registrations.remove(registration);
+    }
+
+    /** Runs a callback of the bundle; false if it threw. */
+    boolean run(Runnable callback) {
+        try {
+            callback.run();
+            return true;
+        } catch (Throwable failure) {
+            failed(failure);
+            return false;
+        }
+    }
+
+    void failed(Throwable failure) {
+        failures.accept(failure);
+    }
+
+    /** Ends all registrations, and refuses new ones. Requests in progress are still answered. */
+    @Override
+    public void close() {
+        List<Registration> open;
+        synchronized (this) {
+            closed = true;
+            open = List.copyOf(registrations);
+            registrations.clear();
+        }
+        open.forEach(Registration::end);
+    }
+}

@@ -1,0 +1,231 @@
+package dev.quoin.server.http;
+
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.FilterState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * {@code /livez} and {@code /readyz}, at every level. They run all their named checks, or the one in the path; with
+ * {@code verbose} the response has a line for each.
+ */
+public final class ProbeHandler {
+
+    private static final String BUNDLES = "bundles";
+    private static final String FILTERS = "request_filters";
+    private static final String CORRUPTION = "data_corruption";
+    private static final String LOG_DISK = "log_disk";
+    private static final String REPLICAS = "replica_hash";
+    private static final String STORED = "stored_records";
+    private static final String TASKS = "background_tasks";
+    private static final String SERIALIZABLE = "serializable_read";
+    private static final String LINEARIZABLE = "linearizable_read";
+    private static final String NON_LEARNER = "non_learner";
+    private static final List<String> LIVE = List.of(SERIALIZABLE);
+    private static final String STOPPED = "etcdserver: server stopped";
+
+    private final Supplier<Optional<Health>> health;
+    private final Supplier<String> waitingFor;
+    private final Supplier<String> absence;
+    private final Supplier<List<String>> settings;
+    private final Supplier<List<FilterState>> filters;
+    private final Meters meters;
+    private final Map<String, Boolean> results = new ConcurrentHashMap<>();
+
+    /**
+     * @param waitingFor what a starting member waits for, or the empty string
+     * @param absence which bundles the member or its clients lack, or the empty string
+     * @param settings the bad or unknown keys of the configurations
+     */
+    public ProbeHandler(
+            Supplier<Optional<Health>> health,
+            Supplier<String> waitingFor,
+            Supplier<String> absence,
+            Supplier<List<String>> settings,
+            Supplier<List<FilterState>> filters,
+            Meters meters) {
+        this.filters = filters;
+        this.settings = settings;
+        this.meters = meters;
+        this.health = health;
+        this.waitingFor = waitingFor;
+        this.absence = absence;
+    }
+
+    public void handle(HttpRequest request, HttpResponder responder) {
+        if (Responses.refusedMethod(request, responder)) {
+            return;
+        }
+        Optional<Health> present = health.get();
+        List<String> checks = new ArrayList<>(
+                request.path().startsWith("/livez")
+                        ? LIVE
+                        : ready(present.isPresent() && present.get().givesReason()));
+        String[] path = request.path().split("/", -1);
+        if (path.length > 2) {
+            if (!checks.contains(path[2])) {
+                responder.respond(404, Responses.TEXT, "404 page not found\n");
+                return;
+            }
+            checks.retainAll(List.of(path[2]));
+        }
+        checks.removeAll(request.query().getOrDefault("exclude", List.of()));
+        String warning = warnings(present, checks, request.path().equals("/readyz"));
+        boolean verbose = request.query().containsKey("verbose") || !warning.isEmpty();
+        run(present, checks, path[1].equals("livez"), errors -> {
+            checks.forEach(check -> count(path[1], check, !errors.containsKey(check)));
+            respond(checks, errors, warning, verbose, responder);
+        });
+    }
+
+    /** Warning lines for problems that fail no check. */
+    private String warnings(Optional<Health> present, List<String> checks, boolean withSettings) {
+        StringBuilder lines = new StringBuilder();
+        // All members may have these at once, and etcd is ready with each: failing a check would leave none to serve.
+        present.ifPresent(member -> {
+            warn(lines, checks, LOG_DISK, member.diskStalled() ? "the disk of the log has stalled" : "");
+            warn(lines, checks, REPLICAS, member.difference());
+            warn(lines, checks, STORED, member.fence().isEmpty() ? member.damage() : "");
+        });
+        warn(lines, checks, FILTERS, filterProblems(false));
+        if (withSettings) {
+            settings.get().forEach(problem -> lines.append("[!]settings warning: " + problem + "\n"));
+        }
+        return lines.toString();
+    }
+
+    private String filterProblems(boolean failing) {
+        return filters.get().stream()
+                .filter(filter ->
+                        filter.failsReadiness() == failing && !filter.problem().isEmpty())
+                .map(FilterState::problem)
+                .collect(Collectors.joining("; "));
+    }
+
+    private static void warn(StringBuilder lines, List<String> checks, String check, String warning) {
+        if (checks.contains(check) && !warning.isEmpty()) {
+            lines.append("[!]" + check + " warning: " + warning + "\n");
+        }
+    }
+
+    private void count(String type, String check, boolean passed) {
+        String key = type + "/" + check;
+        if (results.put(key, passed) == null) {
+            meters.gauge(
+                    "etcd_server_healthcheck",
+                    "1 if the check passed the last time it ran, 0 if it failed.",
+                    () -> results.getOrDefault(key, false) ? 1 : 0,
+                    "name",
+                    check,
+                    "type",
+                    type);
+        }
+        meters.counter(
+                        "etcd_server_healthchecks_total",
+                        "Runs of each check, by result.",
+                        "name",
+                        check,
+                        "status",
+                        passed ? "success" : "error",
+                        "type",
+                        type)
+                .increment();
+    }
+
+    private static List<String> ready(boolean from35) {
+        return from35
+                ? List.of(
+                        BUNDLES,
+                        FILTERS,
+                        CORRUPTION,
+                        LOG_DISK,
+                        REPLICAS,
+                        STORED,
+                        TASKS,
+                        SERIALIZABLE,
+                        LINEARIZABLE,
+                        NON_LEARNER)
+                : List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, TASKS, SERIALIZABLE, LINEARIZABLE);
+    }
+
+    /** Runs the checks, and gives the listener the error of each that failed, by name. */
+    private void run(
+            Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, String>> listener) {
+        Map<String, String> errors = new HashMap<>();
+        String lacking = absence.get();
+        if (!lacking.isEmpty()) {
+            errors.put(BUNDLES, lacking);
+        }
+        String unfiltered = filterProblems(true);
+        if (!unfiltered.isEmpty()) {
+            errors.put(FILTERS, unfiltered);
+        }
+        String step = waitingFor.get();
+        // As in etcd, a member that runs is live without a quorum: restarting it would not help.
+        if (present.isEmpty() || (!step.isEmpty() && !liveness)) {
+            String stopped = lacking.isEmpty() ? STOPPED : STOPPED + ": " + lacking;
+            String reason = step.isEmpty() ? stopped : "the member is starting: " + step;
+            errors.put(SERIALIZABLE, reason);
+            errors.put(LINEARIZABLE, reason);
+        }
+        if (present.isEmpty()) {
+            listener.accept(errors);
+            return;
+        }
+        Health member = present.get();
+        if ("CORRUPT".equals(member.alarm(List.of("NOSPACE")))) {
+            errors.put(CORRUPTION, "alarm CORRUPT activated");
+        }
+        if (!member.missingEntries().isEmpty()) {
+            errors.put(LOG_DISK, member.missingEntries());
+        }
+        if (!member.fence().isEmpty()) {
+            errors.put(REPLICAS, "fenced: " + member.fence());
+        }
+        if (!member.damage().isEmpty() && !member.fence().isEmpty()) {
+            errors.put(STORED, member.damage());
+        }
+        String tasks = member.failingTasks();
+        if (!tasks.isEmpty()) {
+            errors.put(TASKS, tasks + "; see the member's log");
+        }
+        if (member.learner()) {
+            errors.put(NON_LEARNER, "not supported for learner");
+        }
+        if (!checks.contains(LINEARIZABLE) || errors.containsKey(LINEARIZABLE)) {
+            listener.accept(errors);
+            return;
+        }
+        member.read(failure -> {
+            if (failure != null) {
+                errors.put(LINEARIZABLE, failure.text());
+            }
+            listener.accept(errors);
+        });
+    }
+
+    private static void respond(
+            List<String> checks, Map<String, String> errors, String warning, boolean verbose, HttpResponder responder) {
+        StringBuilder lines = new StringBuilder();
+        boolean well = true;
+        for (String check : checks) {
+            String error = errors.getOrDefault(check, "");
+            well &= error.isEmpty();
+            lines.append(error.isEmpty() ? "[+]" : "[-]")
+                    .append(check)
+                    .append(error.isEmpty() ? " ok\n" : " failed: " + error + "\n");
+        }
+        lines.append(warning);
+        String body = well ? (verbose ? lines + "ok\n" : "ok\n") : lines.toString();
+        responder.respond(well ? 200 : 503, Responses.TEXT, body);
+    }
+}

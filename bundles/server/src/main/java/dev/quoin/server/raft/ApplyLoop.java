@@ -1,0 +1,141 @@
+package dev.quoin.server.raft;
+
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.Snapshot;
+import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.SerialExecutor;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link Applier} on the apply thread. While that thread is idle, a few entries may be applied on the caller's
+ * thread instead, which saves a single request one wake-up.
+ */
+public final class ApplyLoop {
+
+    /** The most entries that are applied on the caller's thread. */
+    private static final int INLINE_ENTRIES_MAX = 8;
+
+    /**
+     * The most groups of entries that may be queued while a snapshot is installed or the store is slow. Beyond this or
+     * {@link #WAITING_BYTES_MAX}, appends are dropped and the leader repeats them. A leader's own proposals have their
+     * own bound.
+     */
+    static final int WAITING_MAX = 4_096;
+
+    static final long WAITING_BYTES_MAX = Math.min(64, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
+
+    private final SerialExecutor executor;
+    private final ReentrantLock applying = new ReentrantLock();
+    private final AtomicInteger queued = new AtomicInteger();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private @Nullable Applier applier;
+    private volatile boolean closed;
+
+    public ApplyLoop(MemberExecutors executors) {
+        executor = executors.serial("quoin-apply", () -> {});
+    }
+
+    void start(Applier with, RaftListener listener) {
+        applier = with;
+        executor.start(e -> listener.fatal("failed to apply", e));
+    }
+
+    /** Applies on the caller's thread if the apply thread is idle; false if the caller must {@link #submit}. */
+    boolean tryApply(List<Entry> entries) {
+        if (closed) {
+            return true;
+        }
+        if (entries.size() > INLINE_ENTRIES_MAX || queued.get() != 0 || !applying.tryLock()) {
+            return false;
+        }
+        try {
+            if (queued.get() != 0) {
+                return false;
+            }
+            run(entries);
+            return true;
+        } finally {
+            applying.unlock();
+        }
+    }
+
+    /** Applies on the executor. */
+    void submit(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.size();
+        }
+        long waiting = bytes;
+        queuedBytes.addAndGet(waiting);
+        run(() -> {
+            queuedBytes.addAndGet(-waiting);
+            run(entries);
+        });
+    }
+
+    /** Whether the queue has reached one of its bounds. Any thread. */
+    boolean full() {
+        return queued.get() >= WAITING_MAX || queuedBytes.get() >= WAITING_BYTES_MAX;
+    }
+
+    /** Replaces the state on the executor. */
+    void restore(Snapshot snapshot) {
+        run(() -> {
+            try {
+                Objects.requireNonNull(applier, "not started").restore(snapshot);
+            } catch (RuntimeException e) {
+                throw e;
+            } catch (Exception e) {
+                throw new ApplyFailure(e);
+            }
+        });
+    }
+
+    /** Runs a task on the executor between two groups of entries, with no other apply going on. */
+    public void run(Runnable task) {
+        if (closed) {
+            return;
+        }
+        queued.incrementAndGet();
+        executor.submit(() -> {
+            applying.lock();
+            try {
+                task.run();
+            } finally {
+                applying.unlock();
+                queued.decrementAndGet();
+            }
+        });
+    }
+
+    /** Applies the queued entries, drops later ones, and stops the executor; false if its thread is still blocked. */
+    boolean close() {
+        closed = true;
+        executor.close();
+        return executor.ended();
+    }
+
+    private void run(List<Entry> entries) {
+        try {
+            Objects.requireNonNull(applier, "not started").apply(entries);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new ApplyFailure(e);
+        }
+    }
+
+    /** Wraps a checked exception of the {@link Applier}, so that it ends the executor. */
+    static final class ApplyFailure extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        ApplyFailure(Exception cause) {
+            super(cause);
+        }
+    }
+}

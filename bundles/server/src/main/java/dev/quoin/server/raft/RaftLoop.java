@@ -1,0 +1,280 @@
+package dev.quoin.server.raft;
+
+import dev.quoin.api.raft.ConfChange;
+import dev.quoin.api.raft.ConfState;
+import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.ProposalDroppedException;
+import dev.quoin.api.raft.Raft;
+import dev.quoin.api.raft.RaftRole;
+import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.SerialExecutor;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * Owns the Raft state machine, and is the other threads' way to it: each input becomes a task of Raft's executor. After
+ * each burst of tasks, {@link ReadyHandler} carries out the resulting work.
+ */
+public final class RaftLoop {
+
+    private final Raft raft;
+    private final long id;
+    private final LoopSettings settings;
+    private final LogWriter logWriter;
+    private final ApplyLoop applyLoop;
+    private final SerialExecutor executor;
+    private final MessageInbox inbox;
+    private final ForwardedProposals forwarded;
+    private final DiskStall stall;
+    private final StepDown stepDown;
+    private final DepartedLeader departedLeader;
+    private final RaftStatus status;
+    private final RaftClock clock;
+    private final ReadyHandler readyHandler;
+    private volatile boolean tickQueued;
+    private boolean electsAlone;
+
+    /** The index of the last snapshot that this member saved. */
+    private long savedIndex;
+
+    public RaftLoop(
+            Raft raft,
+            LoopSettings settings,
+            LogWriter logWriter,
+            ApplyLoop applyLoop,
+            Transport transport,
+            MemberExecutors executors) {
+        this.raft = raft;
+        this.id = settings.memberId();
+        this.settings = settings;
+        this.logWriter = logWriter;
+        this.applyLoop = applyLoop;
+        this.executor = executors.serial("quoin-raft", this::work);
+        this.inbox = new MessageInbox(executor);
+        this.forwarded = new ForwardedProposals(raft, logWriter.backlog(), settings.electionTicks());
+        this.stall = logWriter.stall();
+        this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
+        this.departedLeader = new DepartedLeader(id, settings.electionTicks());
+        this.status = new RaftStatus(id);
+        this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
+        this.readyHandler = new ReadyHandler(raft, logWriter, applyLoop, transport, executor, status, clock, forwarded);
+        readyHandler.publishStatus();
+    }
+
+    /** Starts the three executors. */
+    public void start(Applier applier, RaftListener raftListener) {
+        logWriter.start(raftListener);
+        applyLoop.start(applier, raftListener);
+        readyHandler.start(raftListener);
+    }
+
+    /**
+     * Advances Raft's clock by one tick. Called on the timer's thread, which can notice a stalled disk even while
+     * Raft's thread is blocked on it.
+     */
+    public void tick() {
+        if (stall.begins() && settings.slowDiskTransfer()) {
+            executor.submit(() -> stepDown.transferLeadership(raft, id));
+        }
+        logWriter.tick();
+        // At most one tick is queued. A blocked Raft thread has handled no heartbeat either, so the ticks that it
+        // missed must not start an election.
+        if (!tickQueued) {
+            tickQueued = true;
+            executor.submit(this::passTime);
+        }
+    }
+
+    private void passTime() {
+        tickQueued = false;
+        clock.tick(readyHandler.outstanding(), stall.stalled());
+        stepDown.tick(raft);
+        forwarded.tick();
+    }
+
+    /**
+     * Makes this member campaign as soon as it is the only voter, without an election timeout. Raft does not campaign
+     * while a configuration change is unapplied, so a bootstrapping or replaying member tries again after each change.
+     */
+    public void electWhenAlone() {
+        executor.submit(() -> {
+            electsAlone = true;
+            electIfAlone();
+        });
+    }
+
+    /** From now on this member campaigns only if the others elect no leader. */
+    public void standBack() {
+        clock.standBack();
+    }
+
+    /** Proposes an entry; {@code dropped} runs if it certainly did not get into the log. */
+    public void propose(byte[] data, Consumer<ProposalDroppedException> dropped) {
+        executor.submit(() -> {
+            try {
+                raft.propose(data);
+            } catch (ProposalDroppedException e) {
+                dropped.accept(e);
+            }
+        });
+    }
+
+    /** Proposes an entry if this member leads in that term, and runs {@code refused} otherwise: it is not forwarded. */
+    public void proposeAsLeader(long term, byte[] data, Runnable refused) {
+        executor.submit(() -> {
+            if (raft.softState().role() != RaftRole.LEADER || raft.term() != term) {
+                refused.run();
+                return;
+            }
+            try {
+                raft.propose(data);
+            } catch (ProposalDroppedException e) {
+                refused.run();
+            }
+        });
+    }
+
+    /** Proposes a configuration change. */
+    public void propose(ConfChange change, Consumer<ProposalDroppedException> dropped) {
+        executor.submit(() -> {
+            try {
+                raft.proposeConfChange(change);
+            } catch (ProposalDroppedException e) {
+                dropped.accept(e);
+            }
+        });
+    }
+
+    /** Asks for a read index; the answer goes to {@link RaftListener#confirmed}. */
+    public void readIndex(byte[] context) {
+        executor.submit(() -> raft.readIndex(context));
+    }
+
+    /** Queues another member's message; false if it was dropped because a queue or the log is full. */
+    public boolean receive(Message message) {
+        return !MessageInbox.overloads(message, applyLoop, backlog()) && inbox.take(message, this::step);
+    }
+
+    /** Bytes appended to the WAL since it was opened. Any thread. */
+    public long logBytesWritten() {
+        return logWriter.bytesWritten();
+    }
+
+    public LogBacklog backlog() {
+        return logWriter.backlog();
+    }
+
+    private void step(Message message) {
+        forwarded.step(message);
+        clock.heard(message.from());
+    }
+
+    /** Reports that a message to this member was lost. */
+    public void unreachable(long member) {
+        executor.submit(() -> raft.reportUnreachable(member));
+    }
+
+    /** Reports that a member's peer URLs refuse connections. Called repeatedly. */
+    public void departed(long member) {
+        if (member == status.leader() && settings.earlyElection()) {
+            executor.submit(() -> departedLeader.departed(raft, member));
+        }
+    }
+
+    /** Reports the outcome of sending a snapshot. */
+    public void snapshotSent(long member, boolean received) {
+        executor.submit(() -> raft.reportSnapshot(member, received));
+    }
+
+    /** Advances the clock by several ticks if no leader is known, which shortens the first election timeout. */
+    void advance(int ticks) {
+        executor.submit(() -> clock.advance(ticks));
+    }
+
+    /** Runs a task on the apply thread between two groups of entries. */
+    public void betweenApplies(Runnable task) {
+        applyLoop.run(task);
+    }
+
+    /** Applies a committed configuration change, and returns the new configuration. Waits for Raft's thread. */
+    public ConfState applyConfChange(ConfChange change) {
+        return executor.ask(() -> changeConfiguration(change));
+    }
+
+    /** Drops the log in memory up to an index. */
+    public void compact(long index) {
+        executor.submit(() -> raft.compact(Math.min(index, raft.applied())));
+    }
+
+    /** Reports a durable snapshot: the entries up to its index may be dropped whenever the log is too large. */
+    public void snapshotSaved(long index) {
+        executor.submit(() -> savedIndex = Math.min(index, raft.applied()));
+    }
+
+    /** Runs a task with the state machine on Raft's thread. */
+    public void inspect(Consumer<Raft> question) {
+        executor.submit(() -> question.accept(raft));
+    }
+
+    /**
+     * Whether this member is the only voter, leads, and has all acknowledged writes once it has applied this index. A
+     * local read is then linearizable.
+     */
+    public boolean soleLeaderAt(long appliedIndex) {
+        return status.soleLeaderAt(appliedIndex);
+    }
+
+    /** The leader, or {@link Raft#NONE}. */
+    public long leader() {
+        return status.leader();
+    }
+
+    /** Whether this member leads. */
+    public boolean leading() {
+        return status.leader() == id;
+    }
+
+    public long term() {
+        return status.term();
+    }
+
+    public long committed() {
+        return status.committed();
+    }
+
+    /**
+     * Stops the executors and closes the log. The apply thread stops first, because it may be waiting for Raft's
+     * thread. The next start applies the committed entries that are left.
+     *
+     * @param another whether the log is left open for a new member instance in this process
+     * @return whether the apply thread and Raft's thread have ended
+     */
+    public boolean close(boolean another) throws IOException {
+        boolean applied = applyLoop.close();
+        executor.close();
+        logWriter.close(executor.ended(), another ? raft : null);
+        return applied && executor.ended();
+    }
+
+    private ConfState changeConfiguration(ConfChange change) {
+        ConfState state = raft.applyConfChange(change);
+        readyHandler.publishStatus();
+        // As a task of its own: until this call returns, the change's entry may still count as unapplied.
+        executor.submit(this::electIfAlone);
+        return state;
+    }
+
+    private void electIfAlone() {
+        if (electsAlone && status.soleVoter() && status.leader() == Raft.NONE) {
+            raft.campaign();
+        }
+    }
+
+    /** Runs after each burst of tasks on Raft's thread. */
+    private void work() {
+        if (raft.logBytes() > backlog().bytesMax()) {
+            raft.compactToSize(savedIndex, backlog().bytesMax());
+        }
+        readyHandler.work();
+    }
+}

@@ -1,0 +1,53 @@
+package dev.quoin.server.service.kv;
+
+import dev.quoin.server.concurrent.MemberExecutors.Timer;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Schedules the {@link Compactor}, and replaces it when the settings change while the member runs. */
+public final class AutoCompaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
+
+    private final Timer ticker;
+    private final Function<Retention, Compactor> compactors;
+    /** The active compactor; a replaced one is not run again. */
+    private volatile @Nullable Compactor current;
+
+    public AutoCompaction(Timer ticker, Function<Retention, Compactor> compactors) {
+        this.ticker = ticker;
+        this.compactors = compactors;
+    }
+
+    /**
+     * Replaces the compactor, which restarts the retention period. Invalid settings are logged and ignored, because an OSGi
+     * container passes them on without the launcher's validation.
+     */
+    public void configure(String mode, String retention) {
+        Optional<Retention> parsed;
+        try {
+            parsed = Retention.parse(mode, retention);
+        } catch (IllegalArgumentException e) {
+            LOG.atError().addKeyValue("error", e.getMessage()).log("automatic compaction stays as it was");
+            return;
+        }
+        Compactor next = parsed.map(compactors).orElse(null);
+        current = next;
+        if (next != null) {
+            ticker.now(() -> round(next));
+        }
+    }
+
+    private void round(Compactor compactor) {
+        if (compactor == current) {
+            try {
+                compactor.run();
+            } finally {
+                ticker.after(compactor.intervalMillis(), () -> round(compactor));
+            }
+        }
+    }
+}

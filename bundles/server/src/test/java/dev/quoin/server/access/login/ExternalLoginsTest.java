@@ -1,0 +1,271 @@
+package dev.quoin.server.access.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.TextFormat;
+import dev.quoin.api.auth.AuthOptions;
+import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.auth.Identity;
+import dev.quoin.api.authenticator.Authentication;
+import dev.quoin.api.authenticator.Authenticator;
+import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.auth.BucketAuthStores;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.fixture.ManualExecutors;
+import dev.quoin.server.fixture.MapStore;
+import dev.quoin.server.fixture.RecordedReply;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ExternalLoginsTest {
+    private static final Duration LIFETIME = Duration.ofMinutes(10);
+    private static final Map<String, Object> FIRST = Map.of("service.id", 1L);
+
+    private final ManualClock clock = new ManualClock();
+    private final ManualExecutors executors = new ManualExecutors(clock);
+    private boolean updating;
+    private final Authenticators authenticators = new Authenticators(executors, () -> updating);
+    private final MemoryBudget budget = new MemoryBudget(8 << 20);
+    private final MapStore store = new MapStore();
+    private final List<String> asked = new ArrayList<>();
+    private ExternalLogins logins = new ExternalLogins(authenticators, false, clock::wallMillis, budget);
+    private Instant expires = Instant.ofEpochMilli(clock.wallMillis()).plus(LIFETIME);
+    private boolean declining;
+    private AuthStore auth;
+
+    /** Accepts {@code of:USER} and {@code of:USER:anything}. */
+    private final Authenticator byName = new Authenticator() {
+        @Override
+        public Optional<Authentication> checkToken(String token) {
+            asked.add(token);
+            return token.startsWith("of:") && !declining
+                    ? Optional.of(new Authentication(token.split(":", -1)[1], expires))
+                    : Optional.empty();
+        }
+    };
+
+    private final Authenticator broken = new Authenticator() {
+        @Override
+        public Optional<Authentication> checkToken(String token) throws IOException {
+            throw new IOException("cannot check " + token);
+        }
+    };
+
+    @BeforeEach
+    void addUsers() throws Exception {
+        auth = new BucketAuthStores(clock).open(store, AuthOptions.DEFAULTS);
+        for (String name : List.of("root", "alice")) {
+            apply("auth_user_add { name: '" + name + "' options { no_password: true } }");
+        }
+        apply("auth_user_grant_role { user: 'root' role: 'root' }");
+        apply("auth_enable {}");
+        authenticators.put(byName, FIRST);
+    }
+
+    @Test
+    void aTokenIsCheckedOnceAMinuteAndEndsWhenItIsDeclined() {
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+        clock.pass(Duration.ofMillis(ExternalLogins.RECHECK_MILLIS - 1));
+        declining = true;
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+        assertThat(asked).hasSize(1);
+
+        clock.pass(Duration.ofMillis(1));
+        assertThat(use("of:alice").response()).isEmpty();
+    }
+
+    @Test
+    void aLoginEndsWhenItExpiresWhateverTheAuthenticatorSays() {
+        clock.pass(LIFETIME.minusMillis(1));
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+        assertThat(logins.millisLeft("of:alice")).isEqualTo(1);
+
+        clock.pass(Duration.ofMillis(1));
+        assertThat(logins.identify(auth.state(), "of:alice")).isNull();
+        assertThat(use("of:alice").response()).isEmpty();
+        assertThat(logins.millisLeft("of:alice")).isZero();
+    }
+
+    @Test
+    void anyInstantIsAnExpiry() {
+        expires = Instant.MAX;
+        assertThat(use("of:alice:1").response()).isEqualTo("alice");
+        expires = Instant.MIN;
+        assertThat(use("of:alice:2").response()).isEmpty();
+    }
+
+    @Test
+    void theUserMustExistAndLackTheRootRoleAtEachUse() throws Exception {
+        assertThat(use("of:root").response()).isEmpty();
+        assertThat(use("of:bob").response()).isEmpty();
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+
+        apply("auth_user_grant_role { user: 'alice' role: 'root' }");
+        apply("auth_user_add { name: 'bob' options { no_password: true } }");
+        assertThat(use("of:alice").response()).isEmpty();
+        assertThat(use("of:bob").response()).isEqualTo("bob");
+    }
+
+    @Test
+    void theSettingAllowsRoot() {
+        logins = new ExternalLogins(authenticators, true, clock::wallMillis, budget);
+        assertThat(use("of:root").response()).isEqualTo("root");
+    }
+
+    @Test
+    void whatAnAuthenticatorAcceptedEndsWithItsService() {
+        use("of:alice");
+        authenticators.remove(FIRST);
+        assertThat(logins.identify(auth.state(), "of:alice")).isNull();
+
+        declining = true;
+        authenticators.put(byName, Map.of("service.id", 2L));
+        assertThat(use("of:alice").response()).isEmpty();
+    }
+
+    @Test
+    void whileAnAuthenticatorIsUpdatedItsCallersAreToldToTryAgain() {
+        use("of:alice");
+        updating = true;
+        authenticators.remove(FIRST);
+        assertThat(logins.hasAuthenticators()).isTrue();
+        assertThat(logins.identify(auth.state(), "of:alice")).isNull();
+        assertThat(use("of:alice").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
+
+        authenticators.put(byName, Map.of("service.id", 2L));
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+        assertThat(use("other").response()).isEmpty();
+    }
+
+    @Test
+    void anAuthenticatorThatAnUpdateDoesNotBringBackIsGone() {
+        updating = true;
+        authenticators.remove(FIRST);
+        updating = false;
+        assertThat(logins.hasAuthenticators()).isFalse();
+        assertThat(use("of:alice").response()).isEmpty();
+    }
+
+    @Test
+    void oneThatThrowsAcceptsNothingAndTheNextIsStillAsked() {
+        authenticators.put(broken, Map.of("service.id", 2L, "service.ranking", 1));
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+
+        RecordedReply<String> refused = use("secret");
+        assertThat(refused.code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
+        assertThat(refused.failure()).contains(broken.getClass().getName()).doesNotContain("secret");
+    }
+
+    @Test
+    void theHighestRankingIsAskedFirst() {
+        Authenticator asAlice = new Authenticator() {
+            @Override
+            public Optional<Authentication> checkToken(String token) {
+                return Optional.of(new Authentication("alice", expires));
+            }
+        };
+        authenticators.put(asAlice, Map.of("service.id", 2L));
+        assertThat(use("of:root:1").response()).isEmpty();
+        authenticators.put(asAlice, Map.of("service.id", 2L, "service.ranking", 1));
+        assertThat(use("of:root:2").response()).isEqualTo("alice");
+    }
+
+    @Test
+    void requestsWithOneTokenShareACheckAndTheirNumberIsBounded() {
+        executors.busyPools();
+        List<RecordedReply<String>> waiting = new ArrayList<>();
+        for (int i = 0; i < ExternalLogins.WAITING_MAX; i++) {
+            waiting.add(use("of:alice"));
+        }
+        assertThat(use("of:alice").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
+
+        executors.freePools();
+        assertThat(waiting).allMatch(reply -> "alice".equals(reply.response()));
+        assertThat(asked).hasSize(1);
+        assertThat(use("of:alice:2").response()).isEqualTo("alice");
+    }
+
+    @Test
+    void aCallWithoutAnAnswerFailsAfterFiveSecondsOrWhenTheAuthenticatorStops() {
+        executors.busyPools();
+        RecordedReply<String> late = use("of:alice");
+        executors.pass(Duration.ofSeconds(5));
+        assertThat(late.answered()).isFalse();
+        executors.pass(Duration.ofMillis(250));
+        assertThat(late.failure()).endsWith("did not answer in time");
+
+        RecordedReply<String> orphaned = use("of:alice");
+        authenticators.remove(FIRST);
+        assertThat(orphaned.failure()).endsWith("has stopped");
+        executors.freePools();
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void noAuthenticatorSeesATokenOfEtcdsOrOneThatFitsNoHeader() {
+        // The claims are {"username":"a","revision":1}.
+        String jwt = "e30.eyJ1c2VybmFtZSI6ImEiLCJyZXZpc2lvbiI6MX0.c2ln";
+        for (String token : List.of(jwt, "abcdefghIJKLMNOP.17")) {
+            assertThat(logins.needsCheck(token)).isFalse();
+            assertThat(logins.millisLeft(token)).isEqualTo(Long.MAX_VALUE);
+        }
+        String session = Sessions.newSecret() + Sessions.suffix(3);
+        assertThat(List.of(session, "a b", "a\n", "x".repeat(TokenForms.CHARS_MAX + 1)))
+                .noneMatch(logins::needsCheck);
+    }
+
+    @Test
+    void aSessionIsKnownFromItsEntryWhichHoldsNoToken() {
+        String secret = Sessions.newSecret();
+        Grant grant =
+                new Grant("alice", expires.toEpochMilli(), byName.getClass().getName(), Grant.SESSION);
+        InternalRaftRequest.Builder entry = Sessions.entry(secret, grant);
+        assertThat(entry.toString()).doesNotContain(secret.substring(secret.length() - 16));
+
+        assertThat(logins.applySession(entry.getAuthenticate(), 7)).isTrue();
+        assertThat(use(secret + ".7").response()).isEqualTo("alice");
+        assertThat(use(secret + ".8").response()).isEmpty();
+        assertThat(use(Sessions.newSecret() + ".7").response()).isEmpty();
+        clock.pass(LIFETIME);
+        assertThat(use(secret + ".7").response()).isEmpty();
+    }
+
+    @Test
+    void acceptedTokensAreChargedAndBounded() {
+        for (int i = 0; i < 1_000; i++) {
+            use("of:alice:" + i + "x".repeat(1_000));
+        }
+        assertThat(budget.used()).isBetween(1L, budget.cacheBytesMax() / 2);
+        logins.close();
+        assertThat(budget.used()).isZero();
+    }
+
+    /** Answers with the user, which is empty for an invalid token. */
+    private RecordedReply<String> use(String token) {
+        RecordedReply<String> reply = new RecordedReply<>();
+        Runnable identify = () -> {
+            Identity identity = logins.identify(auth.state(), token);
+            reply.done(identity == null ? "" : identity.user());
+        };
+        if (logins.needsCheck(token)) {
+            logins.checkToken(auth.state(), token, reply, identify);
+        } else {
+            identify.run();
+        }
+        return reply;
+    }
+
+    private void apply(String entry) throws Exception {
+        auth.apply(store.begin(), TextFormat.parse(entry, InternalRaftRequest.class), 1, CompatibilityLevel.V3_5);
+    }
+}
