@@ -21,12 +21,13 @@ public final class DistributionCommand {
 
             Writes a tarball of this distribution with only the bundles of the features chosen.
 
-              --features   names from features/*.xml; without it QUOIN_FEATURES, else etc/features.cfg
-              --tools      all (the default), none, or some of etcdctl, etcdutl, etcdhelper, quoin,
+              --features   the features to include, by their names in features/*.xml
+                           (default: QUOIN_FEATURES if it is set, otherwise etc/features.cfg)
+              --tools      the tools to include: all (default), none, or a list of etcdctl, etcdutl, etcdhelper, quoin,
                            quoin-distribution, etcd-local-cluster and etcd-operator
               --bundle     a bundle to add, or a directory of bundles; they become the feature "own"
-              --output     the tarball; its top directory has the same name
-              --from       the distribution to take from, unpacked; without it this one
+              --output     the tarball to write; its top-level directory is NAME
+              --from       the directory of the unpacked distribution to copy from (default: this distribution)
             """;
 
     private Path from;

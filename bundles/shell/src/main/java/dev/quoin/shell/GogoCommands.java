@@ -65,7 +65,7 @@ public final class GogoCommands {
         run("defrag", arguments);
     }
 
-    @Descriptor("shows the running operation, or the result of the last one")
+    @Descriptor("shows the progress of the running backend switch or defragmentation, or the last result")
     public void follow(@Descriptor(SEE_HELP) String[] arguments) throws OperationException {
         run("follow", arguments);
     }
@@ -91,7 +91,7 @@ public final class GogoCommands {
     }
 
     @Descriptor("lists the members of the cluster")
-    public void members(@Descriptor("none") String[] arguments) throws OperationException {
+    public void members(@Descriptor("this command takes no arguments") String[] arguments) throws OperationException {
         if (accepts(arguments, 0, "Usage: quoin:members\nLists the members of the cluster.")) {
             System.out.print(member.members());
         }

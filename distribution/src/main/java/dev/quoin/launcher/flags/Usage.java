@@ -25,7 +25,7 @@ final class Usage {
                 Start a TCP gateway or a gRPC proxy; --help lists their flags.
 
               etcd --config-file FILE
-                Start a member as a YAML file says; other flags and the environment are then ignored.
+                Start a member with the settings in a YAML file; other flags and the environment are then ignored.
             """;
 
     private static final String INTRODUCTION = """
@@ -35,9 +35,12 @@ final class Usage {
               etcd --name one --data-dir /var/lib/one \\
                 --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379
 
-            A flag takes one dash or two, its value after = or a blank; a switch takes its value after = only
-            (--pre-vote=false). Each flag is also an environment variable, --data-dir for one ETCD_DATA_DIR; having
-            both set is an error. Durations are written 300ms, 5s, 1h30m. Lists are separated by commas.
+            A flag starts with one dash or two. Write its value after = or a space; for a boolean flag, only after =
+            (--pre-vote=false). Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir;
+            setting both is an error. Durations are written as 300ms, 5s or 1h30m. Lists are separated by commas.
+
+            Each flag below is followed by its default in quotes. Version numbers, as in (from 3.6), are the values
+            of --compatibility-level at which a flag or a default applies.
 
             """;
 

@@ -11,10 +11,10 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 @interface GatewayConfig {
     String PID = "dev.quoin.proxy.gateway";
 
-    @AttributeDefinition(description = "Address to listen on")
+    @AttributeDefinition(description = "Address (host:port) to listen on for client connections")
     String listen$_$addr() default "127.0.0.1:23790";
 
-    @AttributeDefinition(description = "Client endpoints of the cluster")
+    @AttributeDefinition(description = "Client endpoints of the cluster, separated by commas")
     String[] endpoints() default "127.0.0.1:2379";
 
     @AttributeDefinition(description = "Time before a failed endpoint is tried again (milliseconds)")
@@ -23,12 +23,15 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "DNS domain whose SRV records list the endpoints")
     String discovery$_$srv() default "";
 
-    @AttributeDefinition(description = "Suffix of the SRV service names")
+    @AttributeDefinition(
+            description = "Suffix added to the SRV service names that discovery-srv looks up, to distinguish clusters"
+                    + " in one domain")
     String discovery$_$srv$_$name() default "";
 
     @AttributeDefinition(description = "Accept SRV records without checking the endpoints' certificates")
     boolean insecure$_$discovery() default false;
 
-    @AttributeDefinition(description = "Authorities that discovered endpoints are checked against")
+    @AttributeDefinition(
+            description = "File of the CA certificates (PEM) used to verify the endpoints that discovery-srv finds")
     String trusted$_$ca$_$file() default "";
 }

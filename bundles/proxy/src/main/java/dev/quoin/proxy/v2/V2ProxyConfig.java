@@ -38,7 +38,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Certificate presented to the members' client ports")
     String cert$_$file() default "";
 
-    @AttributeDefinition(description = "Key of that certificate")
+    @AttributeDefinition(description = "Private key file (PEM) for cert-file")
     String key$_$file() default "";
 
     @AttributeDefinition(description = "Authorities that the members' client ports are checked against")
@@ -50,7 +50,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Certificate presented to the members' peer ports")
     String peer$_$cert$_$file() default "";
 
-    @AttributeDefinition(description = "Key of that certificate")
+    @AttributeDefinition(description = "Private key file (PEM) for peer-cert-file")
     String peer$_$key$_$file() default "";
 
     @AttributeDefinition(description = "Authorities that the members' peer ports are checked against")

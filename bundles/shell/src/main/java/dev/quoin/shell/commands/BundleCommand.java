@@ -77,7 +77,9 @@ final class BundleCommand implements Runnable {
         return quoin.target.carryOut(stub -> stub.updateBundle(request));
     }
 
-    @Command(description = "Reverts to the distribution's version.", mixinStandardHelpOptions = true)
+    @Command(
+            description = "Reverts an updated bundle to the version that the distribution ships.",
+            mixinStandardHelpOptions = true)
     int revert(@Parameters(paramLabel = "NAME") String name) throws Exception {
         BundleRequest request = BundleRequest.newBuilder().setName(name).build();
         return quoin.target.carryOut(stub -> stub.revertBundle(request));

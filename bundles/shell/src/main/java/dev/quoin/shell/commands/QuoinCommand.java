@@ -67,7 +67,7 @@ public abstract class QuoinCommand implements Runnable {
     }
 
     @Command(
-            description = "Shows the running operation, or the result of the last one.",
+            description = "Shows the progress of the running backend switch or defragmentation, or the last result.",
             mixinStandardHelpOptions = true)
     int follow() throws Exception {
         return target.carryOut(stub -> stub.follow(FollowRequest.getDefaultInstance()));

@@ -66,7 +66,7 @@ public final class ClusterOptions {
             }
             OptionSpec.Builder spec = OptionSpec.builder(names.toArray(new String[0]))
                     .description(
-                            option.name().equals(COMMAND_TIMEOUT) ? "Time for one request." : option.description());
+                            option.name().equals(COMMAND_TIMEOUT) ? "Timeout for one request." : option.description());
             if (option.isSwitch()) {
                 spec.type(Boolean.class).arity("0..1").fallbackValue("true").paramLabel("BOOL");
             } else {

@@ -24,23 +24,24 @@ record Flags(
               -ambient-credentials
                     Let backups and restores that name no Secret use the operator's own AWS or Google identity
               -backup-dir string
-                    Directory for the storage type Volume (default "/var/lib/etcd-operator/backups")
+                    Directory for backups whose storage type is Volume (default "/var/lib/etcd-operator/backups")
               -cluster-wide
-                    Manage annotated clusters in all namespaces, not the clusters in MY_POD_NAMESPACE
+                    Manage the clusters annotated etcd.database.coreos.com/scope=clusterwide in all namespaces,
+                    instead of the clusters in MY_POD_NAMESPACE
               -create-crd
                     Create or update the custom resource definitions at start (default true)
               -listen-addr string
-                    Address that serves /metrics and /readyz (default "0.0.0.0:8080")
+                    Address on which to serve /metrics and /readyz (default "0.0.0.0:8080")
               -restore-image string
                     Quoin image that restores a backup in the first pod (default: the operator's own)
               -restore-listen-addr string
-                    Address that serves a backup to the restoring pod (default "0.0.0.0:19999")
+                    Address on which to serve a backup to the pod that restores it (default "0.0.0.0:19999")
               -version
                     Print the version and exit
               -chaos-level int, -gc-interval duration
                     Accepted for compatibility; no effect
 
-            The variables MY_POD_NAMESPACE and MY_POD_NAME are required.
+            The environment variables MY_POD_NAMESPACE and MY_POD_NAME must name the operator's namespace and pod.
             """;
 
     private static final List<String> SWITCHES =

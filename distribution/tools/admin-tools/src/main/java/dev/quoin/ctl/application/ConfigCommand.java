@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code quoin config}. */
 @Command(
         name = "config",
-        description = "Shows the configurations that the cluster at --endpoints keeps for its frameworks.",
+        description = "Shows the configurations that the cluster at --endpoints stores for OSGi frameworks.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true)
 public final class ConfigCommand {
@@ -23,20 +23,24 @@ public final class ConfigCommand {
 
     @Command(
             name = "status",
-            description = "Shows which framework has which revision of each configuration, and what it refused.",
+            description = "Shows which revision of each configuration each OSGi framework has applied or rejected.",
             mixinStandardHelpOptions = true)
     void status(
             @Option(
                             names = "--prefix",
                             defaultValue = "/quoin/config/",
                             paramLabel = "PREFIX",
-                            description = "The frameworks' setting prefix (default: ${DEFAULT-VALUE}).")
+                            description =
+                                    "Key prefix of the configurations; must match the frameworks' 'prefix' setting"
+                                            + " (default: ${DEFAULT-VALUE}).")
                     String prefix,
             @Option(
                             names = "--status-prefix",
                             defaultValue = "/quoin/config-status/",
                             paramLabel = "PREFIX",
-                            description = "Their setting status-prefix (default: ${DEFAULT-VALUE}).")
+                            description =
+                                    "Key prefix of the status reports; must match the frameworks' 'status-prefix' setting"
+                                            + " (default: ${DEFAULT-VALUE}).")
                     String statusPrefix,
             @Mixin ClusterOptions cluster)
             throws IOException, CommandException {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 /** {@code quoin singleton}. The bundle {@code singleton} documents the keys. */
 @Command(
         name = "singleton",
-        description = "Shows the singleton groups of the cluster at --endpoints.",
+        description = "Shows the singleton groups of the cluster at --endpoints. Each group elects one OSGi"
+                + " framework as its leader.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true)
 public final class SingletonCommand {
@@ -42,7 +43,9 @@ public final class SingletonCommand {
                             names = "--prefix",
                             defaultValue = "/quoin/singleton/",
                             paramLabel = "PREFIX",
-                            description = "The frameworks' setting prefix (default: ${DEFAULT-VALUE}).")
+                            description =
+                                    "Key prefix of the groups; must match the frameworks' 'prefix' setting (default:"
+                                            + " ${DEFAULT-VALUE}).")
                     String prefix,
             @Mixin ClusterOptions cluster)
             throws IOException, CommandException {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "archive",
         description = {
-            "Continuous backup, and restore of any moment.",
+            "Backs up a cluster continuously to an archive, and restores it to a point in time.",
             "These commands run on any machine, and need no --data-dir."
         },
         subcommands = {

@@ -9,7 +9,10 @@ import picocli.CommandLine.Option;
 /** A command that reads the content of bases and segments. */
 abstract class DecryptingCommand extends ReadingCommand {
 
-    @Option(names = "--private-key", paramLabel = "FILE", description = "The key of an encrypted archive.")
+    @Option(
+            names = "--private-key",
+            paramLabel = "FILE",
+            description = "Private key file from 'archive keygen'; required if the archive is encrypted.")
     private @Nullable Path privateKey;
 
     final PrivateKeys keys() throws IOException {

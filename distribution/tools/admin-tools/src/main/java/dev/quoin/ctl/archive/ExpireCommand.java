@@ -22,8 +22,9 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "expire",
         description = {
-            "Deletes the oldest files, also on a full disk, but never the last intact base.",
-            "Stop the archiver of a directory first, unless this is a dry run."
+            "Deletes the oldest files of an archive, but never the last intact base snapshot. It"
+                    + " also works on a full disk.",
+            "If the archive is a directory, stop 'archive run' first, unless you use --dry-run."
         },
         mixinStandardHelpOptions = true)
 final class ExpireCommand extends ReadingCommand {
@@ -32,13 +33,17 @@ final class ExpireCommand extends ReadingCommand {
             names = "--retention",
             paramLabel = "DURATION",
             converter = Durations.class,
-            description = "Keep this much of the time that the archiver ran (default: as stored in the archive).")
+            description = "How much history to keep, such as 7d. Only time during which the archiver ran counts"
+                    + " (default: the retention stored in the archive).")
     private @Nullable Duration retention;
 
-    @Option(names = "--keep-bases", paramLabel = "N", description = "Instead, keep the newest N bases and their log.")
+    @Option(
+            names = "--keep-bases",
+            paramLabel = "N",
+            description = "Keep the newest N base snapshots and the changes after them, instead of using --retention.")
     private @Nullable Integer keepBases;
 
-    @Option(names = "--dry-run", description = "Name the files, and delete nothing.")
+    @Option(names = "--dry-run", description = "List the files that would be deleted, without deleting them.")
     private boolean dryRun;
 
     @Override

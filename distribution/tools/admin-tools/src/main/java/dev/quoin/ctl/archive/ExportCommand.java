@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Writes a snapshot of one moment, for 'etcdutl snapshot restore'.",
-            "It needs room for three copies of the database beside FILE."
+            "Writes a snapshot of the data at a point in time, for 'etcdutl snapshot restore'.",
+            "The directory of FILE needs free space for three copies of the database."
         },
         mixinStandardHelpOptions = true)
 final class ExportCommand extends DecryptingCommand {
@@ -30,7 +30,7 @@ final class ExportCommand extends DecryptingCommand {
     @Mixin
     private TimelineOption timeline = new TimelineOption();
 
-    @Parameters(paramLabel = "FILE", description = "The snapshot; an existing file is replaced.")
+    @Parameters(paramLabel = "FILE", description = "The snapshot file to write; an existing file is replaced.")
     private Path file = Path.of("");
 
     @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "get",
         description = {
-            "Prints the value that a key had at one moment, byte for byte.",
+            "Prints the value that a key had at a point in time, byte for byte.",
             "It exits with status 1 if the key did not exist then."
         },
         mixinStandardHelpOptions = true)
@@ -38,7 +38,7 @@ final class GetCommand extends DecryptingCommand {
     @Mixin
     private TimelineOption timeline = new TimelineOption();
 
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "The key whose value to print.")
     private String key = "";
 
     @Override

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "keygen",
         description = {
-            "Makes a key pair for an encrypted archive.",
+            "Generates a key pair for an encrypted archive.",
             "The archiver needs only the public key. Without the private key nothing can be restored."
         },
         mixinStandardHelpOptions = true)
@@ -30,13 +30,23 @@ final class KeygenCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--private-key", required = true, paramLabel = "FILE", description = "For reading the archive.")
+    @Option(
+            names = "--private-key",
+            required = true,
+            paramLabel = "FILE",
+            description = "File to write the private key to, which is needed to read the archive.")
     private Path privateKey = Path.of("");
 
-    @Option(names = "--public-key", required = true, paramLabel = "FILE", description = "For the archiver.")
+    @Option(
+            names = "--public-key",
+            required = true,
+            paramLabel = "FILE",
+            description = "File to write the public key to, with which 'archive run' encrypts.")
     private Path publicKey = Path.of("");
 
-    @Option(names = "--rotate", description = "Add a new key to the private file, and replace the public one.")
+    @Option(
+            names = "--rotate",
+            description = "Add a new key to the existing private key file, and replace the public key file.")
     private boolean rotate;
 
     @Override

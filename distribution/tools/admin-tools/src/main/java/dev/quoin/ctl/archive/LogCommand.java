@@ -30,7 +30,7 @@ import picocli.CommandLine.ParameterException;
         name = "log",
         description = {
             "Shows when keys, users and roles were changed, and by whom, oldest first.",
-            "It replays the archive, from the base before --since."
+            "It replays the archive from the last base snapshot before --since."
         },
         mixinStandardHelpOptions = true)
 final class LogCommand extends DecryptingCommand {
@@ -40,16 +40,24 @@ final class LogCommand extends DecryptingCommand {
 
     private static final String LINE = "%-29s  %-10s  %-12s  %-6s  %s";
 
-    @Option(names = "--prefix", description = "Only the keys that begin so, and no users or roles.")
+    @Option(names = "--prefix", description = "Show only changes to keys with this prefix, and none to users or roles.")
     private String prefix = "";
 
-    @Option(names = "--deletes", description = "Only deletions.")
+    @Option(names = "--deletes", description = "Show only deletions.")
     private boolean deletes;
 
-    @Option(names = "--since", paramLabel = "TIME", converter = Times.class, description = Times.FORMS + ".")
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = Times.class,
+            description = "Show only changes from this time on: " + Times.FORMS + ".")
     private long since;
 
-    @Option(names = "--until", paramLabel = "TIME", converter = Times.class, description = "The same forms.")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = Times.class,
+            description = "Show only changes up to this time, in the same formats as --since.")
     private long until = Long.MAX_VALUE;
 
     @Mixin

@@ -46,7 +46,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "restore-prefix",
         description = {
-            "Puts the keys that a prefix had at one moment back into a running cluster.",
+            "Restores the keys with a prefix, as they were at a point in time, into a running cluster.",
             "It deletes nothing, and can be repeated. A key whose lease has ended is skipped."
         },
         mixinStandardHelpOptions = true)
@@ -60,16 +60,21 @@ final class RestorePrefixCommand extends DecryptingCommand {
     @Mixin
     private TimelineOption timeline = new TimelineOption();
 
-    @Option(names = "--prefix", required = true, description = "The keys that begin so.")
+    @Option(names = "--prefix", required = true, description = "Restore the keys with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--to-prefix", paramLabel = "PREFIX", description = "Put them under this prefix instead.")
+    @Option(
+            names = "--to-prefix",
+            paramLabel = "PREFIX",
+            description = "Replace --prefix with this prefix in the restored keys.")
     private @Nullable String toPrefix;
 
     @Option(names = "--dry-run", description = "Show what would change, and write nothing.")
     private boolean dryRun;
 
-    @Option(names = "--overwrite", description = "Also replace the keys that exist now.")
+    @Option(
+            names = "--overwrite",
+            description = "Also replace keys that exist in the cluster; by default they are skipped.")
     private boolean overwrite;
 
     @Mixin

@@ -25,8 +25,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run",
         description = {
-            "Follows a cluster into a directory or a bucket, a few seconds behind, until it is stopped.",
-            "The members need the feature archive. With authentication it takes a user with the root role."
+            "Backs up a cluster continuously to a directory or a bucket, with a lag of a few"
+                    + " seconds, until it is stopped.",
+            "The members must have the archive feature. If authentication is enabled, --user must"
+                    + " have the root role."
         },
         mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
@@ -47,33 +49,38 @@ final class RunCommand implements Callable<Integer> {
             description = "The archive, which is created if it is missing: " + Location.FORMS + ".")
     private Location to = new Location("", null);
 
-    @Option(names = "--public-key", paramLabel = "FILE", description = "Encrypt with this key from 'archive keygen'.")
+    @Option(
+            names = "--public-key",
+            paramLabel = "FILE",
+            description = "Encrypt the archive with this public key file from 'archive keygen'.")
     private @Nullable Path publicKey;
 
     @Option(
             names = "--retention",
             paramLabel = "DURATION",
             converter = Durations.class,
-            description = "How far back every moment stays restorable (default: as stored in the archive, else 7d).")
+            description = "How long each point in time remains restorable (default: the retention stored in the"
+                    + " archive, or 7d).")
     private @Nullable Duration retention;
 
     @Option(
             names = "--base-interval",
             paramLabel = "DURATION",
             converter = Durations.class,
-            description = "The time between base snapshots (default: 24h).")
+            description = "Time between base snapshots, which are full copies of the database (default: 24h).")
     private Duration baseInterval = Archiver.Settings.DEFAULTS.baseInterval();
 
     @Option(
             names = "--metrics-address",
             paramLabel = "HOST:PORT",
-            description = "Serve /metrics there (default: nowhere).")
+            description = "Serve /metrics on this address (default: metrics are not served).")
     private String metricsAddress = "";
 
     @Option(
             names = "--accept-cluster",
             paramLabel = "ID",
-            description = "Let the cluster with this ID, a restored one, continue the archive in a new timeline.")
+            description = "Allow the restored cluster with this cluster ID to continue the archive. Its history"
+                    + " is stored as a new timeline.")
     private String acceptedCluster = "0";
 
     @Mixin

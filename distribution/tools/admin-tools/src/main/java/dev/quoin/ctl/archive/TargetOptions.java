@@ -7,17 +7,20 @@ import picocli.CommandLine.Option;
 /** The options that name a point; exactly one of them is given. */
 final class TargetOptions {
 
-    @Option(names = "--revision", paramLabel = "N", description = "The state right after this revision was written.")
+    @Option(
+            names = "--revision",
+            paramLabel = "N",
+            description = "Use the data as it was right after this revision was written.")
     private @Nullable Long revision;
 
     @Option(
             names = "--time",
             paramLabel = "TIME",
             converter = Times.class,
-            description = "The state at this time: " + Times.FORMS + ".")
+            description = "Use the data as it was at this time: " + Times.FORMS + ".")
     private @Nullable Long time;
 
-    @Option(names = "--latest", description = "The newest state.")
+    @Option(names = "--latest", description = "Use the newest data in the archive.")
     boolean latest;
 
     Target target() {

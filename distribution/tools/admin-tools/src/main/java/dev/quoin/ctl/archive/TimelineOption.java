@@ -6,6 +6,10 @@ import picocli.CommandLine.Option;
 final class TimelineOption {
 
     /** 0 if it is not given. */
-    @Option(names = "--timeline", paramLabel = "N", description = "The history to read, where 'list' shows several.")
+    @Option(
+            names = "--timeline",
+            paramLabel = "N",
+            description =
+                    "Number of the timeline (the history of one cluster) to read, if 'archive list' shows several.")
     int number;
 }

@@ -24,8 +24,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description = {
-            "Checks every file, restores the newest point, and compares a hash that was recorded from the cluster.",
-            "It needs room for two copies of the database in TMPDIR."
+            "Checks every file of an archive, restores the newest data as a test, and compares it"
+                    + " with a hash recorded from the cluster.",
+            "It needs free space for two copies of the database in TMPDIR."
         },
         mixinStandardHelpOptions = true)
 final class VerifyCommand extends DecryptingCommand {
@@ -37,8 +38,9 @@ final class VerifyCommand extends DecryptingCommand {
             names = "--max-age",
             paramLabel = "DURATION",
             converter = Durations.class,
-            description =
-                    "Also fail if the archive lacks a write that is older. If the archive is, this asks the cluster at --endpoints whether it is idle.")
+            description = "Also fail if a write older than this duration is missing from the archive. If the"
+                    + " archive's newest data is older than this, the cluster at --endpoints is asked whether"
+                    + " it has newer writes.")
     private @Nullable Duration maxAge;
 
     @Mixin

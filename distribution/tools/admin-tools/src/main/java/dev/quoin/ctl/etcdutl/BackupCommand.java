@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup",
         description = {
-            "Copies a data directory, v2 keys included, without its members and IDs.",
+            "Copies a data directory, including v2 keys, but without the member list and the"
+                    + " cluster and member IDs.",
             "Start Quoin or etcd on the copy with --force-new-cluster. For v3 data, prefer 'etcdctl snapshot save'."
         })
 final class BackupCommand extends OfflineCommand {

@@ -18,7 +18,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "v2store",
-        description = "Fails if a stopped member's newest snapshot or the WAL after it has v2 data, which 3.6 refuses.")
+        description = "Checks a stopped member's newest snapshot and the WAL after it for v2 data. Fails if"
+                + " there is any, because etcd 3.6 does not start with it.")
 final class CheckV2StoreCommand extends OfflineCommand {
     @Mixin
     private DirectoryOptions directories = new DirectoryOptions();

@@ -70,7 +70,7 @@ final class CompletionCommand extends OfflineCommand {
             }
             """;
 
-    @Parameters(paramLabel = "SHELL", description = "For example: source <(etcdutl completion bash)")
+    @Parameters(paramLabel = "SHELL", description = "The name of the shell. Example: source <(etcdutl completion bash)")
     private String shell = "";
 
     /** A command by its full name, and the words that may follow it, separated by spaces. */

@@ -50,7 +50,7 @@ public final class Etcdutl implements Runnable {
             names = {"-w", "--write-out"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORMAT",
-            description = "Output of snapshot status and hashkv: simple (default), json, table or fields.")
+            description = "Output format of 'snapshot status' and 'hashkv': simple (default), json, table or fields.")
     String format = "simple";
 
     private Etcdutl(Map<String, String> environment) {
@@ -128,7 +128,7 @@ public final class Etcdutl implements Runnable {
         }
     }
 
-    @Command(name = "version", description = "Prints the etcd version whose output is used.")
+    @Command(name = "version", description = "Prints the version of etcdutl whose output this tool reproduces.")
     static final class Version extends OfflineCommand {
         @Override
         void run() throws CommandException {

@@ -22,7 +22,11 @@ final class MigrateCommand extends OfflineCommand {
     @Mixin
     private DirectoryOptions directories = new DirectoryOptions();
 
-    @Option(names = "--target-version", required = true, paramLabel = "X.Y", description = "3.5, 3.6 or 3.7.")
+    @Option(
+            names = "--target-version",
+            required = true,
+            paramLabel = "X.Y",
+            description = "The storage version to set: 3.5, 3.6 or 3.7.")
     private String targetVersion = "";
 
     @Option(
@@ -30,7 +34,7 @@ final class MigrateCommand extends OfflineCommand {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "BOOL",
-            description = "Set the version even if that etcd may not be able to read the data.")
+            description = "Set the storage version even if that version of etcd may be unable to read the data.")
     private boolean force;
 
     @Override

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "migrate-v2",
         description = {
             "Copies the v2 keys of a stopped member to v3; this is 'etcdctl migrate' of etcd 3.4.",
-            "Run it on every member, with all of them stopped at the same index. The v2 keys stay."
+            "Run it on every member, with all members stopped at the same Raft index. The v2 keys are kept."
         })
 final class MigrateV2Command extends OfflineCommand {
     private static final String KEYS = "/1";
@@ -39,8 +39,9 @@ final class MigrateV2Command extends OfflineCommand {
     @Option(
             names = "--transformer",
             paramLabel = "PROGRAM",
-            description =
-                    "Reads v2 nodes as JSON, and writes KeyValue messages, each after its length (8 bytes, little-endian).")
+            description = "Program that converts the keys. It reads v2 nodes as JSON on standard input, and"
+                    + " writes KeyValue messages to standard output, each preceded by its length (8 bytes,"
+                    + " little-endian).")
     private String transformer = "";
 
     @Option(

@@ -26,10 +26,13 @@ import picocli.CommandLine.Parameters;
             "Both Quoin and etcd can start on it. Keys, leases, users and roles are kept; the members are replaced."
         })
 final class RestoreCommand extends OfflineCommand {
-    @Parameters(paramLabel = "FILE", description = "The snapshot.")
+    @Parameters(paramLabel = "FILE", description = "The snapshot file to restore.")
     private List<Path> files = new ArrayList<>();
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "Must be empty or missing (default: NAME.etcd).")
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "The data directory to create; must be empty or not exist (default: NAME.etcd).")
     private String dataDirectory = "";
 
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "A separate WAL directory; must not exist.")
@@ -41,7 +44,7 @@ final class RestoreCommand extends OfflineCommand {
     @Option(
             names = "--initial-cluster",
             paramLabel = "NAME=URL,...",
-            description = "All members (default: ${DEFAULT-VALUE}).")
+            description = "Names and peer URLs of all members of the new cluster (default: ${DEFAULT-VALUE}).")
     private String initialCluster = "default=http://localhost:2380";
 
     @Option(names = "--initial-cluster-token", description = "The new cluster's token (default: ${DEFAULT-VALUE}).")
@@ -58,7 +61,8 @@ final class RestoreCommand extends OfflineCommand {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "BOOL",
-            description = "Do not verify the SHA-256; needed for a database from a data directory.")
+            description = "Do not verify the snapshot's SHA-256 hash; required for a database file copied from a"
+                    + " data directory, which has none.")
     private boolean skipHashCheck;
 
     @Option(
@@ -72,7 +76,7 @@ final class RestoreCommand extends OfflineCommand {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "BOOL",
-            description = "Compact at the raised revision, so that watchers and caches reload.")
+            description = "Mark the revision set by --bump-revision as compacted, so that watchers and caches reload.")
     private boolean markCompacted;
 
     /** etcd's setting for bbolt's memory map, which is not used here. */

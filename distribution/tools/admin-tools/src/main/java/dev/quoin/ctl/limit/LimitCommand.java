@@ -22,8 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "limit",
         description = {
-            "Sets, lists and removes the limits of prefixes and users.",
-            "It connects to --endpoints, as root if authentication is enabled. Members with the feature limits enforce them."
+            "Sets, lists and removes storage limits of key prefixes and request limits of users.",
+            "It connects to --endpoints; if authentication is enabled, --user must have the root"
+                    + " role. Only members that have the limits feature enforce the limits."
         },
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true)
@@ -35,15 +36,16 @@ public final class LimitCommand {
 
     /** What a limit is for. */
     static final class Subject {
-        @Option(names = "--prefix", paramLabel = "PREFIX", description = "The keys that begin with this.")
+        @Option(names = "--prefix", paramLabel = "PREFIX", description = "Select the limits of this key prefix.")
         private @Nullable String prefix;
 
-        @Option(names = "--for-user", paramLabel = "NAME", description = "The requests of this user.")
+        @Option(names = "--for-user", paramLabel = "NAME", description = "Select the limits of this user.")
         private @Nullable String user;
 
         @Option(
                 names = "--all-users",
-                description = "The default for each user without the root role. A user's own limits come first.")
+                description = "Select the default limits, which apply separately to each user without the root role."
+                        + " A user's own limits take precedence.")
         private boolean allUsers;
 
         String key(CommandSpec spec) {
@@ -60,26 +62,33 @@ public final class LimitCommand {
     }
 
     static final class Maxima {
-        @Option(names = "--keys", paramLabel = "N", description = "The most keys of the prefix.")
+        @Option(names = "--keys", paramLabel = "N", description = "Maximum number of keys with the prefix.")
         private @Nullable Long keys;
 
         @Option(
                 names = "--bytes",
                 paramLabel = "SIZE",
                 converter = ByteCount.class,
-                description = "The most bytes of its keys and values, without history, such as 100MiB.")
+                description =
+                        "Maximum total size of the keys and values with the prefix, excluding history, such as 100MiB.")
         private @Nullable Long bytes;
 
-        @Option(names = "--requests-per-second", paramLabel = "N", description = "The user's rate, on each member.")
+        @Option(
+                names = "--requests-per-second",
+                paramLabel = "N",
+                description = "Maximum number of requests per second from the user, on each member.")
         private @Nullable Long requestsPerSecond;
 
-        @Option(names = "--watchers", paramLabel = "N", description = "The user's most watchers, on each member.")
+        @Option(
+                names = "--watchers",
+                paramLabel = "N",
+                description = "Maximum number of watchers of the user, on each member.")
         private @Nullable Long watchers;
     }
 
     @Command(
             name = "set",
-            description = "Sets limits. 0 means none; one that is not given stays as it is.",
+            description = "Sets limits. A value of 0 means no limit; limits that you omit are not changed.",
             mixinStandardHelpOptions = true)
     void set(@Mixin Subject subject, @Mixin Maxima given, @Mixin ClusterOptions cluster)
             throws IOException, CommandException {
@@ -109,7 +118,7 @@ public final class LimitCommand {
 
     @Command(
             name = "remove",
-            description = "Removes the limits of a prefix or a user, or the default.",
+            description = "Removes the limits of a prefix or a user, or the default limits of all users.",
             mixinStandardHelpOptions = true)
     void remove(@Mixin Subject subject, @Mixin ClusterOptions cluster) throws IOException, CommandException {
         String key = subject.key(subcommand("remove"));
@@ -121,7 +130,7 @@ public final class LimitCommand {
         print(isJson() ? "{}\n" : "OK\n");
     }
 
-    @Command(name = "list", description = "Lists the limits and their use.", mixinStandardHelpOptions = true)
+    @Command(name = "list", description = "Lists the limits and the current usage.", mixinStandardHelpOptions = true)
     void list(@Mixin ClusterOptions cluster) throws IOException, CommandException {
         try (Client client = cluster.connect()) {
             LimitKeys keys = new LimitKeys(client);

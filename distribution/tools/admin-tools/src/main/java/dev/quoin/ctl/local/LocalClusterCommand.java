@@ -29,10 +29,16 @@ public final class LocalClusterCommand implements Callable<Integer> {
     @Option(names = "--data-dir", paramLabel = "DIR", description = "Directory for the members' data and logs.")
     private Path data = Path.of("local-cluster.etcd");
 
-    @Option(names = "--client-port", paramLabel = "N", description = "Client port of m1; each next member adds 10.")
+    @Option(
+            names = "--client-port",
+            paramLabel = "N",
+            description = "Client port of the first member; each further member's port is 10 higher.")
     private int clientPort = 2379;
 
-    @Option(names = "--peer-port", paramLabel = "N", description = "Peer port of m1; each next member adds 10.")
+    @Option(
+            names = "--peer-port",
+            paramLabel = "N",
+            description = "Peer port of the first member; each further member's port is 10 higher.")
     private int peerPort = 2380;
 
     @Option(names = "--server", paramLabel = "PROGRAM", description = "The program that each member runs.")

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "usage",
         description = {
-            "Shows keys, bytes and revisions by prefix, largest history first.",
+            "Shows the number of keys, bytes and revisions for each key prefix, largest history first.",
             "It reads FILE or a stopped member's --data-dir. Otherwise it downloads a snapshot from --endpoints, Quoin's or"
                     + " etcd's, to a temporary file."
         },
@@ -54,19 +54,22 @@ final class UsageCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "A snapshot.")
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "The snapshot file to analyze.")
     private @Nullable Path file;
 
-    @Option(names = "--prefix", description = "Count only the keys below this prefix.")
+    @Option(names = "--prefix", description = "Count only the keys with this prefix.")
     private String prefix = "";
 
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description = "Path segments after the prefix that make a row (default: 2).")
+            description = "Group the keys by their first N path segments after --prefix (default: 2).")
     private int depth = 2;
 
-    @Option(names = "--top", paramLabel = "N", description = "Rows to show; 0 for all (default: 50).")
+    @Option(
+            names = "--top",
+            paramLabel = "N",
+            description = "Maximum number of rows to show; 0 shows all (default: 50).")
     private int top = 50;
 
     @Mixin

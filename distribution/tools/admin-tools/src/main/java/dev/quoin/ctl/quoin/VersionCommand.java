@@ -5,7 +5,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code quoin version}, which needs no member. */
-@Command(name = "version", description = "Prints the release of this command.", mixinStandardHelpOptions = true)
+@Command(
+        name = "version",
+        description = "Prints the Quoin release that this tool belongs to.",
+        mixinStandardHelpOptions = true)
 final class VersionCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -23,9 +23,11 @@ import picocli.CommandLine.Spec;
         exitCodeOnInvalidInput = 1,
         sortOptions = false,
         description = {
-            "Replaces a member's corrupt database with a copy from another member, and lifts its fence.",
-            "The member may be running: it installs the copy within seconds, and keeps its WAL and its ID. If the WAL is"
-                    + " lost too, or the cluster no longer knows the member, it is removed and added again.",
+            "Replaces a member's corrupt database with a copy from another member, so that a"
+                    + " member that was fenced for corruption serves again.",
+            "The member may be running: it installs the copy within seconds, and keeps its WAL and"
+                    + " its ID. If the WAL is lost too, or the cluster no longer knows the member, the member"
+                    + " is removed and added again.",
             "One reachable member among --endpoints is enough."
         })
 public final class RebuildCommand implements Callable<Integer> {
@@ -35,20 +37,24 @@ public final class RebuildCommand implements Callable<Integer> {
     @Mixin
     private DirectoryOptions directories = new DirectoryOptions();
 
-    @Option(names = "--from", paramLabel = "URL", description = "Copy from this member; needed if the others disagree.")
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            description = "Client URL of the member to copy from; required if the other members' data differs.")
     private @Nullable String from;
 
     @Option(
             names = "--member",
             paramLabel = "NAME",
-            description = "The member's name or ID; needed if its WAL is lost.")
+            description = "Name or ID of the member to rebuild; required if its WAL is lost.")
     private @Nullable String member;
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             defaultValue = "600",
-            description = "How long to wait for the member: seconds, or such as 1m (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for the member, as a number of seconds or a duration such as 1m"
+                    + " (default: ${DEFAULT-VALUE}).")
     private String timeout = "";
 
     @Mixin

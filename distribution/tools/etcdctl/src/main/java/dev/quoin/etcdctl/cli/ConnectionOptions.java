@@ -15,23 +15,30 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionOptions {
     public static final List<Option> ALL = List.of(
             Option.value("endpoints", "127.0.0.1:2379", "Client URLs or addresses, separated by commas."),
-            Option.value("dial-timeout", "2s", "Time to connect and authenticate."),
-            Option.value("command-timeout", "5s", "Time for a short command."),
-            Option.value("keepalive-time", "2s", "Idle time before a ping; gRPC raises it to 10s."),
-            Option.value("keepalive-timeout", "6s", "Time to wait for a ping's answer."),
-            Option.value("max-request-bytes", "0", "Largest request to send; 0 leaves the limit to the server."),
-            Option.value("max-recv-bytes", "0", "Largest response to accept; 0 means no limit."),
+            Option.value("dial-timeout", "2s", "Timeout for connecting and authenticating."),
+            Option.value(
+                    "command-timeout", "5s", "Timeout for commands that do not run continuously, such as get and put."),
+            Option.value(
+                    "keepalive-time",
+                    "2s",
+                    "Idle time before a keepalive ping is sent; values below 10s are raised to 10s."),
+            Option.value("keepalive-timeout", "6s", "Time to wait for the server to answer a keepalive ping."),
+            Option.value(
+                    "max-request-bytes", "0", "Maximum size of a request, in bytes; 0 leaves the limit to the server."),
+            Option.value("max-recv-bytes", "0", "Maximum size of a response, in bytes; 0 means no limit."),
             Option.flagOn("insecure-transport", "Use plain text unless a TLS option or an https URL is given."),
             Option.flagOn("insecure-discovery", "Accept SRV records of plain-text endpoints."),
             Option.flag("insecure-skip-tls-verify", "Do not verify the server's certificate."),
             Option.value("cert", "", "Client certificate file."),
-            Option.value("key", "", "Client key file."),
+            Option.value("key", "", "Private key file for the client certificate."),
             Option.value("cacert", "", "File of the certificate authorities to trust."),
-            Option.value("user", "", "NAME or NAME:PASSWORD; asks for a missing password."),
+            Option.value(
+                    "user", "", "User to log in as: NAME or NAME:PASSWORD. Prompts for the password if none is given."),
             Option.value("password", "", "Password of --user."),
             Option.value("auth-jwt-token", "", "A JWT to send instead of logging in."),
             Option.value("discovery-srv,d", "", "Domain whose SRV records name the endpoints."),
-            Option.value("discovery-srv-name", "", "Suffix of the SRV service name."));
+            Option.value(
+                    "discovery-srv-name", "", "Suffix added to the SRV service name that --discovery-srv looks up."));
 
     /** A user and its password, or else a token. What was not given is empty. */
     public record Credentials(String user, String password, String token) {

@@ -18,9 +18,9 @@ final class AccessCommands {
         Option roles = Option.value("roles", "", "Roles, separated by commas.");
         List<Option> permission = List.of(
                 Option.value("path", "", "A key, or a prefix that ends with *."),
-                Option.flag("read", "Read access."),
-                Option.flag("write", "Write access."),
-                Option.flag("readwrite,rw", "Both."));
+                Option.flag("read", "Select the read permission."),
+                Option.flag("write", "Select the write permission."),
+                Option.flag("readwrite,rw", "Select both the read and the write permission."));
         return List.of(
                 new Command<>("user add", "NAME[:PASSWORD]", "Create a user.", client -> {
                     String[] parts = client.arguments.get(0).split(":", 2);
@@ -38,11 +38,11 @@ final class AccessCommands {
                 new Command<>("user list", "", "List the users.", client -> list(client, "user")),
                 new Command<>("user remove", "NAME", "Delete a user.", client -> remove(client, "User")),
                 new Command<>(
-                        "user grant", "NAME", "Give a user roles.", client -> changeRoles(client, "grant"), roles),
+                        "user grant", "NAME", "Grant roles to a user.", client -> changeRoles(client, "grant"), roles),
                 new Command<>(
                         "user revoke",
                         "NAME",
-                        "Take roles from a user.",
+                        "Revoke roles from a user.",
                         client -> changeRoles(client, "revoke"),
                         roles),
                 new Command<>("user passwd", "NAME", "Change a user's password.", client -> {
@@ -61,13 +61,13 @@ final class AccessCommands {
                 new Command<>(
                         "role grant",
                         "NAME",
-                        "Give a role access to a path.",
+                        "Grant a role access to a path.",
                         client -> changePaths(client, "grant"),
                         permission),
                 new Command<>(
                         "role revoke",
                         "NAME",
-                        "Take access from a role.",
+                        "Revoke a role's access to a path.",
                         client -> changePaths(client, "revoke"),
                         permission),
                 new Command<>("auth enable", "", "Turn access control on.", client -> {

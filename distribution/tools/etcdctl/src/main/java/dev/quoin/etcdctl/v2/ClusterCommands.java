@@ -36,9 +36,9 @@ final class ClusterCommands {
                 new Command<>(
                         "cluster-health",
                         "[...]",
-                        "Check each member.",
+                        "Check the health of each member.",
                         ClusterCommands::health,
-                        Option.flag("forever,f", "Check every 10 seconds.")));
+                        Option.flag("forever,f", "Repeat the check every 10 seconds until interrupted.")));
     }
 
     private static List<JsonObject> members(V2Client client) {

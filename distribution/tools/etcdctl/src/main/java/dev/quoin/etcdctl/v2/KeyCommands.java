@@ -19,11 +19,12 @@ final class KeyCommands {
     private KeyCommands() {}
 
     static List<Command<V2Client>> all() {
-        Option ttl = Option.value("ttl", "0", "Seconds until it expires.");
+        Option ttl =
+                Option.value("ttl", "0", "Seconds until the key or directory expires; 0 means that it never expires.");
         Option sort = Option.flag("sort", "Sort by key.");
-        Option quorum = Option.flag("quorum,q", "Read through the quorum.");
-        Option recursive = Option.flag("recursive,r", "Include everything below it.");
-        Option afterIndex = Option.value("after-index", "0", "Start after this index.");
+        Option quorum = Option.flag("quorum,q", "Confirm the read with a quorum of members, so that it is not stale.");
+        Option recursive = Option.flag("recursive,r", "Include all keys and subdirectories of the directory.");
+        Option afterIndex = Option.value("after-index", "0", "Watch for changes made after this index.");
         return List.of(
                 new Command<>(
                         "set",
@@ -31,12 +32,12 @@ final class KeyCommands {
                         "Write a key.",
                         client -> write(client, "PUT", conditions(client, "swap-with")),
                         ttl,
-                        Option.value("swap-with-value", "", "Only if this is its value."),
-                        Option.value("swap-with-index", "0", "Only if this is its index.")),
+                        Option.value("swap-with-value", "", "Fail unless the key currently has this value."),
+                        Option.value("swap-with-index", "0", "Fail unless the key was last modified at this index.")),
                 new Command<>(
                         "mk",
                         "KEY [VALUE...]",
-                        "Create a key.",
+                        "Create a key; fail if it exists.",
                         client -> write(
                                 client,
                                 client.arguments.on("in-order") ? "POST" : "PUT",
@@ -58,16 +59,16 @@ final class KeyCommands {
                         sort,
                         recursive,
                         quorum,
-                        Option.flag("p", "End directories with a slash.")),
+                        Option.flag("p", "Append a slash to the names of directories.")),
                 new Command<>(
                         "rm",
                         "KEY [...]",
                         "Delete a key or a directory.",
                         client -> delete(client, switches(client, "dir", "recursive") + conditions(client, "with")),
                         recursive,
-                        Option.flag("dir", "Also if it is an empty directory."),
-                        Option.value("with-value", "", "Only if this is its value."),
-                        Option.value("with-index", "0", "Only if this is its index.")),
+                        Option.flag("dir", "Allow KEY to be an empty directory."),
+                        Option.value("with-value", "", "Fail unless the key currently has this value."),
+                        Option.value("with-index", "0", "Fail unless the key was last modified at this index.")),
                 new Command<>(
                         "rmdir",
                         "KEY [...]",
@@ -82,7 +83,7 @@ final class KeyCommands {
                 new Command<>(
                         "setdir",
                         "KEY [...]",
-                        "Create a directory, replacing a key.",
+                        "Create a directory, replacing any key of the same name.",
                         client -> directory(client, ""),
                         ttl),
                 new Command<>(
@@ -94,15 +95,15 @@ final class KeyCommands {
                 new Command<>(
                         "watch",
                         "KEY [...]",
-                        "Wait for a change.",
+                        "Wait for a key to change, and print the change.",
                         KeyCommands::watch,
                         afterIndex,
                         recursive,
-                        Option.flag("forever,f", "Go on until interrupted.")),
+                        Option.flag("forever,f", "Keep watching until interrupted.")),
                 new Command<>(
                         "exec-watch",
                         "KEY PROGRAM [...]",
-                        "Run a program for each change.",
+                        "Watch a key, and run a program each time it changes.",
                         KeyCommands::execWatch,
                         afterIndex,
                         recursive));

@@ -43,14 +43,18 @@ final class V2Client {
             Option.value("output,o", "simple", "Output format: simple, extended or json."),
             Option.flag("debug", "Print each request as a curl command."),
             Option.value("discovery-srv,D", "", "Domain whose SRV records name the endpoints."),
-            Option.value("discovery-srv-name", "", "Suffix of the SRV service name."),
+            Option.value(
+                    "discovery-srv-name", "", "Suffix added to the SRV service name that --discovery-srv looks up."),
             Option.flag("insecure-discovery", "Accept SRV records of plain-text endpoints."),
             Option.value("cert-file", "", "Client certificate file."),
-            Option.value("key-file", "", "Client key file."),
+            Option.value("key-file", "", "Private key file for the client certificate."),
             Option.value("ca-file", "", "File of the certificate authorities to trust."),
-            Option.value("username,u", "", "NAME or NAME:PASSWORD; asks for a missing password."),
-            Option.value("timeout", "2s", "Time for one endpoint to answer."),
-            Option.value("total-timeout", "5s", "Time for a command, except watches."));
+            Option.value(
+                    "username,u",
+                    "",
+                    "User to log in as: NAME or NAME:PASSWORD. Prompts for the password if none is given."),
+            Option.value("timeout", "2s", "Time to wait for one endpoint to answer."),
+            Option.value("total-timeout", "5s", "Timeout for the whole command; does not apply to watches."));
 
     private static final String UNAVAILABLE = " client: etcd cluster is unavailable or misconfigured";
     private static final int REDIRECTS_MAX = 10;

@@ -20,9 +20,9 @@ public final class V2Commands {
     public static void run(List<String> line, Terminal terminal) {
         List<Option> backup = List.of(
                 Option.value("data-dir", "", "The member's data directory."),
-                Option.value("wal-dir", "", "Its WAL directory, if that is elsewhere."),
-                Option.value("backup-dir", "", "The directory to write."),
-                Option.value("backup-wal-dir", "", "The WAL directory to write, if that is to be elsewhere."),
+                Option.value("wal-dir", "", "The member's WAL directory, if it is outside the data directory."),
+                Option.value("backup-dir", "", "The directory to write the backup to."),
+                Option.value("backup-wal-dir", "", "A separate directory to write the backup's WAL to."),
                 Option.flag("with-v3", "Include the v3 keys."));
         List<Command<V2Client>> commands = new ArrayList<>(KeyCommands.all());
         commands.addAll(ClusterCommands.all());

@@ -72,8 +72,8 @@ final class CheckCommands {
 
     static List<Command<Session>> all() {
         Option load = Option.value("load", "s", "Size of the load: s, m, l or xl.");
-        Option compact = Option.flag("auto-compact", "Compact afterwards.");
-        Option defragment = Option.flag("auto-defrag", "Defragment afterwards.");
+        Option compact = Option.flag("auto-compact", "Compact the cluster's key history after the check.");
+        Option defragment = Option.flag("auto-defrag", "Defragment the endpoints after the check.");
         return List.of(
                 new Command<>(
                         "check perf",
@@ -83,17 +83,18 @@ final class CheckCommands {
                         load,
                         compact,
                         defragment,
-                        Option.value("prefix", "/etcdctl-check-perf/", "Prefix to write under."),
-                        Option.value("duration", "60s", "How long to write.")),
+                        Option.value("prefix", "/etcdctl-check-perf/", "Prefix of the keys that the check writes."),
+                        Option.value("duration", "60s", "Duration of the check.")),
                 new Command<>(
                         "check datascale",
                         "[...]",
-                        "Measure the memory that a number of keys takes.",
+                        "Write test keys, and measure how much server memory they use.",
                         session -> new CheckCommands(session).dataScale(),
                         load,
                         compact,
                         defragment,
-                        Option.value("prefix", "/etcdctl-check-datascale/", "Prefix to write under.")));
+                        Option.value(
+                                "prefix", "/etcdctl-check-datascale/", "Prefix of the keys that the check writes.")));
     }
 
     private void performance() {

@@ -31,7 +31,10 @@ final class ConcurrencyCommands {
                         "NAME [PROGRAM...]",
                         "Acquire a lock, and hold it until interrupted or while a program runs.",
                         ConcurrencyCommands::lock,
-                        Option.value("ttl", "10", "Seconds after which a dead holder loses the lock.")),
+                        Option.value(
+                                "ttl",
+                                "10",
+                                "Seconds after which the lock is released if this process stops renewing it.")),
                 new Command<>(
                         "elect",
                         "NAME [PROPOSAL]",

@@ -44,7 +44,7 @@ final class EndpointCommands {
                 new Command<>(
                         "endpoint health",
                         "[...]",
-                        "Check that the endpoints serve.",
+                        "Check the health of each endpoint.",
                         EndpointCommands::health,
                         CLUSTER),
                 new Command<>(
@@ -52,10 +52,10 @@ final class EndpointCommands {
                 new Command<>(
                         "endpoint hashkv",
                         "[...]",
-                        "Print a hash of each endpoint's history.",
+                        "Print a hash of each endpoint's key history.",
                         EndpointCommands::hashKv,
                         CLUSTER,
-                        Option.value("rev", "0", "Highest revision to hash.")));
+                        Option.value("rev", "0", "Highest revision to hash; 0 means the latest.")));
     }
 
     private static void health(Session session) {

@@ -22,10 +22,12 @@ import java.util.function.Supplier;
 
 /** {@code get}, {@code put}, {@code del} and {@code compaction}. Transactions use the same options. */
 final class KvCommands {
-    static final Option PREFIX = Option.flag("prefix", "All keys that begin with KEY.");
-    static final Option FROM_KEY = Option.flag("from-key", "All keys from KEY on.");
+    static final Option PREFIX = Option.flag("prefix", "Select all keys that begin with KEY.");
+    static final Option FROM_KEY =
+            Option.flag("from-key", "Select all keys greater than or equal to KEY, in byte order.");
     static final Option PREV_KV = Option.flag("prev-kv", "Also print the previous keys and values.");
-    static final Option CONSISTENCY = Option.value("consistency", "l", "l for linearizable, s for serializable.");
+    static final Option CONSISTENCY = Option.value(
+            "consistency", "l", "Read consistency: l for linearizable, or s for serializable, which may be stale.");
 
     static final Command<Session> GET = new Command<>(
             "get",
@@ -35,25 +37,27 @@ final class KvCommands {
             PREFIX,
             FROM_KEY,
             CONSISTENCY,
-            Option.value("order", "", "ASCEND or DESCEND."),
-            Option.value("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION."),
-            Option.value("limit", "0", "Most keys to return."),
-            Option.value("rev", "0", "Revision to read at."),
+            Option.value("order", "", "Sort order of the results: ASCEND or DESCEND."),
+            Option.value("sort-by", "", "Field to sort the results by: CREATE, KEY, MODIFY, VALUE or VERSION."),
+            Option.value("limit", "0", "Maximum number of keys to return; 0 means no limit."),
+            Option.value("rev", "0", "Read the keys as they were at this revision; 0 means the latest."),
             Option.flag("keys-only", "Leave out the values."),
             Option.flag("count-only", "Only count the keys; needs --write-out=fields."),
             Option.flag("print-value-only", "Leave out the keys; needs --write-out=simple."),
-            Option.value("min-create-rev", "0", "Lowest creation revision."),
-            Option.value("max-create-rev", "0", "Highest creation revision."),
-            Option.value("min-mod-rev", "0", "Lowest modification revision."),
-            Option.value("max-mod-rev", "0", "Highest modification revision."),
-            Option.flag("stream", "Read by the RangeStream call, in pieces."));
+            Option.value("min-create-rev", "0", "Return only keys created at or after this revision."),
+            Option.value(
+                    "max-create-rev", "0", "Return only keys created at or before this revision; 0 means no limit."),
+            Option.value("min-mod-rev", "0", "Return only keys last modified at or after this revision."),
+            Option.value(
+                    "max-mod-rev", "0", "Return only keys last modified at or before this revision; 0 means no limit."),
+            Option.flag("stream", "Receive the result in chunks, using the RangeStream RPC."));
     static final Command<Session> PUT = new Command<>(
             "put",
             "KEY [VALUE...]",
             "Write a key; without VALUE, standard input is the value.",
             session -> session.kvOutput.print(
                     session.call(KVGrpc.getPutMethod(), put(session.arguments, session.terminal::readAll)), false),
-            Option.value("lease", "0", "Lease to attach, in hexadecimal."),
+            Option.value("lease", "0", "Hexadecimal ID of the lease to attach the key to; 0 means no lease."),
             PREV_KV,
             Option.flag("ignore-value", "Keep the current value."),
             Option.flag("ignore-lease", "Keep the current lease."));

@@ -41,14 +41,14 @@ final class LeaseCommands {
                         "ID",
                         "Print a lease's remaining time.",
                         LeaseCommands::timeToLive,
-                        Option.flag("keys", "Also list its keys.")),
+                        Option.flag("keys", "Also list the keys attached to the lease.")),
                 new Command<>("lease list", "[...]", "List the leases.", LeaseCommands::list),
                 new Command<>(
                         "lease keep-alive",
                         "ID",
                         "Renew a lease until interrupted.",
                         LeaseCommands::keepAlive,
-                        Option.flag("once", "Renew it once and exit.")));
+                        Option.flag("once", "Renew the lease once and exit.")));
     }
 
     private static void grant(Session session) {

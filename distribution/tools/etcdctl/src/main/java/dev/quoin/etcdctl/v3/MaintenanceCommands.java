@@ -28,8 +28,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /** {@code alarm}, {@code defrag}, {@code move-leader} and {@code downgrade}. */
 final class MaintenanceCommands {
-    private static final Option DATA_DIR =
-            Option.value("data-dir", "", "Defragment this directory of a stopped member instead.");
+    private static final Option DATA_DIR = Option.value(
+            "data-dir", "", "Defragment this data directory of a stopped member instead of the endpoints.");
 
     private MaintenanceCommands() {}
 
@@ -40,7 +40,7 @@ final class MaintenanceCommands {
                 new Command<>(
                         "defrag",
                         "[...]",
-                        "Give the endpoints' free storage back to the file system.",
+                        "Defragment each endpoint's database, returning unused space to the file system.",
                         MaintenanceCommands::defragment,
                         EndpointCommands.CLUSTER,
                         DATA_DIR),

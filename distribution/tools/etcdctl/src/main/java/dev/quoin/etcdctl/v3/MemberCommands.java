@@ -42,7 +42,7 @@ final class MemberCommands {
                         "Add a member, and print the settings to start it with.",
                         MemberCommands::add,
                         peerUrls,
-                        Option.flag("learner", "Add it as a learner, which does not vote.")),
+                        Option.flag("learner", "Add the member as a learner, which does not vote.")),
                 new Command<>("member remove", "ID", "Remove a member.", session -> {
                     MemberRemoveResponse response = session.call(
                             ClusterGrpc.getMemberRemoveMethod(),

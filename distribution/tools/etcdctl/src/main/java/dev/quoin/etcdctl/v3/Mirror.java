@@ -77,21 +77,22 @@ final class Mirror {
                 "Copy keys to another cluster and keep them up to date.",
                 session -> new Mirror(session).run(),
                 Option.value("prefix", "", "Prefix of the keys to mirror."),
-                Option.value("dest-prefix", "", "Prefix to use instead at the destination."),
+                Option.value("dest-prefix", "", "Prefix that replaces --prefix in the keys at the destination."),
                 Option.flag("no-dest-prefix", "Strip the prefix at the destination."),
-                Option.value("rev", "0", "Skip the copy, and follow changes from this revision."),
-                Option.value("max-txn-ops", "128", "Most operations in one transaction at the destination."),
+                Option.value("rev", "0", "Skip the initial copy, and mirror the changes from this revision on."),
+                Option.value(
+                        "max-txn-ops", "128", "Maximum number of operations in one transaction at the destination."),
                 Option.value(
                         "resume-key",
                         "",
-                        "Keep the position in this key of the destination and resume from it. Keys under the destination"
-                                + " prefix that the source lacks are then deleted."),
+                        "Key at the destination in which to record progress, so that a restarted mirror resumes."
+                                + " Keys under the destination" + " prefix that the source lacks are then deleted."),
                 Option.value("dest-cert", "", "Client certificate file for the destination."),
                 Option.value("dest-key", "", "Client key file for the destination."),
-                Option.value("dest-cacert", "", "Certificate authorities of the destination."),
+                Option.value("dest-cacert", "", "File of the CA certificates used to verify the destination."),
                 Option.flagOn(
                         "dest-insecure-transport", "Use plain text unless a TLS option or an https URL is given."),
-                Option.value("dest-user", "", "NAME or NAME:PASSWORD at the destination."),
+                Option.value("dest-user", "", "User to log in as at the destination: NAME or NAME:PASSWORD."),
                 Option.value("dest-password", "", "Password of --dest-user."));
     }
 

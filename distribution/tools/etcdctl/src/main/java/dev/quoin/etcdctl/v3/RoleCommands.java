@@ -58,14 +58,14 @@ final class RoleCommands {
                 new Command<>(
                         "role grant-permission",
                         "NAME read|write|readwrite KEY [RANGE_END...]",
-                        "Give a role access to keys.",
+                        "Grant a role access to a key or a range of keys.",
                         RoleCommands::grant,
                         KvCommands.PREFIX,
                         KvCommands.FROM_KEY),
                 new Command<>(
                         "role revoke-permission",
                         "NAME KEY [RANGE_END...]",
-                        "Take access to keys from a role.",
+                        "Revoke a role's access to a key or a range of keys.",
                         RoleCommands::revoke,
                         KvCommands.PREFIX,
                         KvCommands.FROM_KEY));

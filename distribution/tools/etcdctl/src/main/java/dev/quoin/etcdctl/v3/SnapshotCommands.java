@@ -36,18 +36,23 @@ final class SnapshotCommands {
 
     static List<Command<Session>> all() {
         Option dataDir = Option.value("data-dir", "", "The member's data directory.");
-        Option walDir = Option.value("wal-dir", "", "Its WAL directory, if that is elsewhere.");
+        Option walDir = Option.value("wal-dir", "", "The member's WAL directory, if it is outside the data directory.");
         List<Option> restore = List.of(
                 dataDir,
                 walDir,
                 Option.value("name", "default", "The member's name."),
                 Option.value(
-                        "initial-cluster", "default=http://localhost:2380", "The members of the restored cluster."),
+                        "initial-cluster",
+                        "default=http://localhost:2380",
+                        "All members of the restored cluster, as name=peerURL,name=peerURL."),
                 Option.value("initial-cluster-token", "etcd-cluster", "The restored cluster's token."),
                 Option.value("initial-advertise-peer-urls", "http://localhost:2380", "The member's peer URLs."),
-                Option.flag("skip-hash-check", "Accept a database file that was copied from a data directory."),
-                Option.value("bump-revision", "0", "Raise the revision by this much."),
-                Option.flag("mark-compacted", "Mark the raised revision as compacted."),
+                Option.flag(
+                        "skip-hash-check",
+                        "Do not verify the snapshot's hash; required for a file copied from a data directory."),
+                Option.value(
+                        "bump-revision", "0", "Add this number to the snapshot's revision; requires --mark-compacted."),
+                Option.flag("mark-compacted", "Mark the revision set by --bump-revision as compacted."),
                 Option.value("initial-memory-map-size", "0", "Ignored: it tunes etcd's database."));
         List<Option> migrate = List.of(
                 dataDir,
@@ -55,7 +60,11 @@ final class SnapshotCommands {
                 Option.value("transformer", "", "A program that converts each v2 node to a key."),
                 Option.flag("no-ttl", "Leave out keys that have a TTL."));
         return List.of(
-                new Command<>("snapshot save", "FILE", "Save a member's database.", SnapshotCommands::save),
+                new Command<>(
+                        "snapshot save",
+                        "FILE",
+                        "Save a snapshot of one member's database to FILE.",
+                        SnapshotCommands::save),
                 new Command<>(
                         "snapshot status",
                         "FILE",

@@ -36,7 +36,8 @@ final class TxnCommand {
                 "",
                 "Run a transaction that is read from standard input.",
                 TxnCommand::run,
-                Option.flag("interactive,i", "Prompt for each block."));
+                Option.flag(
+                        "interactive,i", "Prompt for the comparisons, the success requests and the failure requests."));
     }
 
     private static void run(Session session) {

@@ -57,7 +57,9 @@ final class UserCommands {
                         UserCommands::add,
                         interactive,
                         Option.value("new-user-password", "", "The user's password."),
-                        Option.flag("no-password", "The user logs in by certificate only.")),
+                        Option.flag(
+                                "no-password",
+                                "Create a user who cannot log in with a password, such as for certificate authentication.")),
                 new Command<>(
                         "user delete",
                         "NAME",
@@ -74,7 +76,7 @@ final class UserCommands {
                         "NAME",
                         "Print a user's roles.",
                         UserCommands::get,
-                        Option.flag("detail", "Also print their permissions.")),
+                        Option.flag("detail", "Also print the permissions of each role.")),
                 new Command<>("user list", "", "List the users.", session -> {
                     AuthUserListResponse users = session.callLongRunning(
                             AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
@@ -88,7 +90,7 @@ final class UserCommands {
                 new Command<>(
                         "user grant-role",
                         "NAME ROLE",
-                        "Give a user a role.",
+                        "Grant a role to a user.",
                         session -> done(
                                 session,
                                 AuthGrpc.getUserGrantRoleMethod(),
@@ -100,7 +102,7 @@ final class UserCommands {
                 new Command<>(
                         "user revoke-role",
                         "NAME ROLE",
-                        "Take a role from a user.",
+                        "Revoke a role from a user.",
                         session -> done(
                                 session,
                                 AuthGrpc.getUserRevokeRoleMethod(),

@@ -23,7 +23,7 @@ final class WatchCommand {
     private static final List<Option> OPTIONS = List.of(
             Option.flag("interactive,i", "Read the commands watch and progress from standard input."),
             KvCommands.PREFIX,
-            Option.value("rev", "0", "Revision to start at."),
+            Option.value("rev", "0", "Revision to start watching at; 0 reports only future changes."),
             KvCommands.PREV_KV,
             Option.flag("progress-notify", "Ask for periodic progress notifications."));
 
@@ -38,7 +38,7 @@ final class WatchCommand {
         return new Command<>(
                 "watch",
                 "[KEY] [RANGE_END] [--] [PROGRAM...]",
-                "Print the changes of keys, and run a program for each.",
+                "Print changes to keys as they happen, and optionally run a program for each change.",
                 session -> new WatchCommand(session).run(),
                 OPTIONS);
     }
