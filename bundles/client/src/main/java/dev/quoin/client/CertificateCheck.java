@@ -5,15 +5,21 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** A condition on the client's own certificate that also holds after the certificate is rotated. */
+/** A check of the client's own certificate, which is repeated when the certificate is rotated. */
 @FunctionalInterface
 public interface CertificateCheck {
-    /** Throws, with the reason, if the certificate must not be presented. Called for each handshake. */
+    /**
+     * Checks the certificate that the client is about to present. It is called for each TLS handshake.
+     *
+     * @throws IOException with the reason, if the certificate must not be presented
+     */
     void check(X509Certificate certificate) throws IOException;
 
     /**
-     * As {@link ClientTls#fromFiles}, but fails if the certificate does not pass this check. If a later one does not pass, the
-     * previous one stays in use.
+     * Reads TLS settings as {@link ClientTls#fromFiles} does, and applies this check to the client's certificate. If a
+     * rotated certificate fails the check, the previous one stays in use.
+     *
+     * @throws IOException if a file cannot be used, or the initial certificate fails the check
      */
     default ClientTls tlsFromFiles(
             @Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile, boolean skipVerify)

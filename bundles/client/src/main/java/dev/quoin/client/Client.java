@@ -38,6 +38,9 @@ import java.util.function.Consumer;
  *
  * <p>Futures fail with a {@link StatusRuntimeException} that carries the server's code and message. Cancelling a future
  * that this class returned cancels its call.
+ *
+ * <p>Request methods return without waiting for the server. See {@link ClientBuilder#executor(java.util.concurrent.Executor)} for the threads that run
+ * callbacks. Whoever builds a client must close it.
  */
 public final class Client implements AutoCloseable {
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
@@ -76,17 +79,20 @@ public final class Client implements AutoCloseable {
         view = true;
     }
 
+    /** Returns a new builder with the default settings. */
     public static ClientBuilder builder() {
         return new ClientBuilder();
     }
 
-    /** A client with default settings over a channel that remains the caller's to close. */
+    /**
+     * Creates a client with default settings over an existing channel. Closing the client does not close the channel.
+     */
     public static Client over(Channel channel) {
         return builder().channels(List.of(channel)).build();
     }
 
     /**
-     * A channel for any generated stub, with this client's failover and token. Calls with a single request are retried
+     * Returns a channel for any generated stub, with this client's failover and token. Calls with a single request are retried
      * where that is safe. Bidirectional streams start on a connected endpoint and are not retried. A call that already has
      * a {@code token} or {@code authorization} header keeps it.
      */
@@ -94,14 +100,14 @@ public final class Client implements AutoCloseable {
         return channel;
     }
 
-    /** The endpoints, as they were given. */
+    /** Returns the endpoints, as they were given. */
     public List<String> endpoints() {
         return endpoints.names();
     }
 
     /**
-     * A new client with the same settings for a single endpoint, for calls that concern one member, such as {@code Status}
-     * and {@code Defragment}. The caller closes it, before this client.
+     * Creates a client with the same settings for a single endpoint. Use it for calls that concern one member, such as
+     * {@code Status} and {@code Defragment}. The caller must close it before closing this client.
      */
     public Client forEndpoint(String endpoint) {
         Channel known = endpoints.channel(endpoint);
@@ -111,7 +117,7 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * A view of this client whose calls, watches and leases pass an interceptor first, for example one that adds a header.
+     * Returns a view of this client whose calls, watches and leases pass an interceptor first, for example one that adds a header.
      * It shares everything with this client; closing it does nothing.
      */
     public Client intercept(ClientInterceptor interceptor) {
@@ -119,9 +125,10 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Replaces the endpoints. Connections to those that remain are kept, and calls in progress on the others may finish.
+     * Replaces the endpoints. Connections to those that remain are kept, and calls in progress on the others may
+     * finish.
      *
-     * @throws IllegalArgumentException if there is none, or one is malformed
+     * @throws IllegalArgumentException if the list is empty, or a URL is malformed
      * @throws IllegalStateException if this client shares the connection of another
      */
     public void setEndpoints(List<String> urls) {
@@ -148,12 +155,12 @@ public final class Client implements AutoCloseable {
         endpoints.switchEndpoint();
     }
 
-    /** Calls any unary method, with the request timeout. */
+    /** Calls any unary gRPC method, with {@link ClientBuilder#requestTimeout(Duration)} as its deadline. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
         return call(method, request, Calls.withTimeout(settings.requestTimeout));
     }
 
-    /** Calls any unary method with the given options, and no deadline but theirs. */
+    /** Calls any unary gRPC method with the given options. The client's request timeout does not apply. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         return Calls.unary(channel, method, request, options);
     }
@@ -163,17 +170,19 @@ public final class Client implements AutoCloseable {
         return call(method, request, Calls.withTimeout(settings.requestTimeout).withOption(Calls.IDEMPOTENT, true));
     }
 
-    /** Reads one key. */
+    /** Reads one key, encoded as UTF-8, with a linearizable read. The result is empty if the key does not exist. */
     public CompletableFuture<Optional<KeyValue>> get(String key) {
         return Calls.map(
                 range(RangeRequest.newBuilder().setKey(Keys.of(key)).build()),
                 response -> response.getKvsList().stream().findFirst());
     }
 
+    /** Reads a key or a range of keys. {@link Keys#rangeOfPrefix} builds the request for a prefix. */
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         return call(KVGrpc.getRangeMethod(), request);
     }
 
+    /** Sets a key to a value, encoding both as UTF-8. */
     public CompletableFuture<PutResponse> put(String key, String value) {
         return put(PutRequest.newBuilder()
                 .setKey(Keys.of(key))
@@ -181,18 +190,22 @@ public final class Client implements AutoCloseable {
                 .build());
     }
 
+    /** Writes one key with the options of the request, such as a lease. */
     public CompletableFuture<PutResponse> put(PutRequest request) {
         return call(KVGrpc.getPutMethod(), request);
     }
 
+    /** Deletes one key, encoded as UTF-8. It is not an error if the key does not exist. */
     public CompletableFuture<DeleteRangeResponse> delete(String key) {
         return delete(DeleteRangeRequest.newBuilder().setKey(Keys.of(key)).build());
     }
 
+    /** Deletes a key or a range of keys. */
     public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
         return call(KVGrpc.getDeleteRangeMethod(), request);
     }
 
+    /** Executes a transaction atomically. The response tells whether its comparisons succeeded. */
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
         return call(KVGrpc.getTxnMethod(), request);
     }
@@ -200,9 +213,11 @@ public final class Client implements AutoCloseable {
     /**
      * Starts a watch that resumes after a lost connection, without losing or repeating an event.
      *
-     * @param listener receives responses one at a time, with fragments joined: the creation response once, then events and
-     *     progress notifications, and a response with {@code canceled} set if the server ends the watch. The next response
-     *     is not read until it returns.
+     * <p>The watch runs until it fails, or until it or this client is closed.
+     *
+     * @param listener receives responses one at a time, with fragments joined: the creation response once, then events
+     *     and progress notifications, and a response with {@code canceled} set if the server ends the watch. The next
+     *     response is not read until it returns.
      */
     public Watch watch(WatchCreateRequest request, Consumer<WatchResponse> listener) {
         return open(new Watch(failover, channel, request, listener, true));
@@ -220,11 +235,14 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Follows the keys with a prefix until it is closed, through outages, compactions and restores.
+     * Keeps a local copy of the keys with a prefix until the mirror or this client is closed. The mirror recovers from
+     * outages, compactions and restores.
      *
-     * @param listener receives all of them, in key order, at first and after changes. It runs on the mirror's own
-     *     thread and may block; changes made meanwhile arrive as one. If it throws, the keys are listed again.
-     * @param failures is called when the mirror falls out of step, and when the status code changes. It must not throw.
+     * @param listener receives all keys with the prefix, in key order, initially and after changes. It runs on the
+     *     mirror's own thread and may block; changes made meanwhile are combined into one call. If it throws, the keys
+     *     are listed again.
+     * @param failures is called on the same thread when the mirror stops being up to date, and again whenever the
+     *     status code of the failure changes. It must not throw.
      */
     public Mirror mirror(ByteString prefix, Consumer<List<KeyValue>> listener, Consumer<Status> failures) {
         Mirror mirror = new Mirror(this, prefix, Mirror.CHECK_INTERVAL, listener, failures);
@@ -233,7 +251,11 @@ public final class Client implements AutoCloseable {
         return mirror;
     }
 
-    /** Grants a lease and keeps it alive until it is closed or lost. */
+    /**
+     * Grants a lease and keeps it alive until it is closed or lost.
+     *
+     * @param ttl the time to live, which is rounded up to whole seconds
+     */
     public CompletableFuture<Lease> lease(Duration ttl) {
         long sent = System.nanoTime();
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
@@ -276,14 +298,18 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Waits for a lock, in order of arrival. It uses the keys of {@code etcdctl lock} and Go's {@code concurrency.Mutex}. A
-     * lease identifies one contender. Cancelling the future leaves the queue.
+     * Requests a lock, and returns a future that completes when it is acquired. Contenders get the lock in order of
+     * arrival, and each needs its own lease. Cancelling the future withdraws the request. The lock is compatible with
+     * {@code etcdctl lock} and Go's {@code concurrency.Mutex}.
      */
     public CompletableFuture<Ownership> lock(String name, Lease lease) {
         return Contender.enqueue(this, Keys.of(name + "/"), lease, ByteString.EMPTY);
     }
 
-    /** The election of this name, on the keys of {@code etcdctl elect} and Go's {@code concurrency.Election}. */
+    /**
+     * Returns a handle to the named election, without contacting the server. The election is compatible with
+     * {@code etcdctl elect} and Go's {@code concurrency.Election}.
+     */
     public Election election(String name) {
         return new Election(this, Keys.of(name + "/"));
     }

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of a {@link Client}. Building one opens no connection; the first call does. */
+/**
+ * Configures and creates a {@link Client}. The client connects on its first call, not when it is built. A builder is
+ * not thread-safe.
+ */
 public final class ClientBuilder {
     private List<String> endpoints = List.of();
     private List<Channel> channels = List.of();
@@ -44,8 +47,8 @@ public final class ClientBuilder {
     ClientBuilder() {}
 
     /**
-     * The members to dial: {@code http://host:port}, {@code https://host:port}, {@code unix://path}, {@code unixs://path},
-     * or {@code host:port}, which uses TLS if {@link #tls} is set.
+     * Sets the members to connect to: {@code http://host:port}, {@code https://host:port}, {@code unix://path}, {@code unixs://path},
+     * or {@code host:port}, which uses TLS if {@link #tls(ClientTls)} is set.
      */
     @CanIgnoreReturnValue
     public ClientBuilder endpoints(List<String> urls) {
@@ -54,20 +57,21 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Sets the members to connect to, in the forms that {@link #endpoints(List)} accepts. */
     @CanIgnoreReturnValue
     public ClientBuilder endpoints(String... urls) {
         return endpoints(List.of(urls));
     }
 
-    /** The same for endpoints that are not strings, such as {@link java.net.URI}s. */
+    /** Sets the members to connect to from objects whose string form is an endpoint, such as {@link java.net.URI}. */
     @CanIgnoreReturnValue
     public ClientBuilder endpoints(Collection<?> urls) {
         return endpoints(urls.stream().map(Object::toString).toList());
     }
 
     /**
-     * Where {@code HTTPS_PROXY} and {@code NO_PROXY} are looked up; as in Go, they also apply to endpoints without TLS. With an
-     * empty map all connections are direct. Default: the environment.
+     * Sets the variables in which {@code HTTPS_PROXY} and {@code NO_PROXY} are looked up. As in Go, they also apply to
+     * endpoints without TLS. With an empty map all connections are direct. The default is the process environment.
      */
     @CanIgnoreReturnValue
     public ClientBuilder proxyVariables(Map<String, String> variables) {
@@ -75,7 +79,7 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Channels to use instead of dialled endpoints, one for each member. They remain the caller's to close. */
+    /** Uses existing channels, one for each member, instead of endpoints. The client does not close them. */
     @CanIgnoreReturnValue
     public ClientBuilder channels(List<? extends Channel> given) {
         channels = List.copyOf(given);
@@ -83,6 +87,10 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * Sets the trusted authorities and the client certificate for TLS connections. Endpoints without a scheme then use
+     * TLS too.
+     */
     @CanIgnoreReturnValue
     public ClientBuilder tls(ClientTls files) {
         tls = files;
@@ -97,28 +105,36 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Runs when the server answers the credentials with "authentication is not enabled". Calls then go on without a token. */
+    /**
+     * Sets a callback that runs when a login finds that authentication is disabled. Calls then continue without a
+     * token.
+     */
     @CanIgnoreReturnValue
     public ClientBuilder onAuthDisabled(Runnable listener) {
         onAuthDisabled = listener;
         return this;
     }
 
-    /** A token obtained elsewhere, such as a JWT. */
+    /** Authenticates calls with a token that was obtained elsewhere, such as a JWT. */
     @CanIgnoreReturnValue
     public ClientBuilder token(String value) {
         token = value;
         return this;
     }
 
-    /** How long a call waits for a connected endpoint and is retried before it fails. Default: 5 s. */
+    /**
+     * Sets how long a call may wait for a connected endpoint and be retried before it fails. The default is 5 seconds.
+     */
     @CanIgnoreReturnValue
     public ClientBuilder failoverTimeout(Duration timeout) {
         failoverTimeout = timeout;
         return this;
     }
 
-    /** The deadline of the client's typed unary calls; zero for none. Default: 30 s. */
+    /**
+     * Sets the deadline of unary calls such as {@link Client#range}, or none if it is zero. It does not apply to stubs
+     * that use {@link Client#channel()}. The default is 30 seconds.
+     */
     @CanIgnoreReturnValue
     public ClientBuilder requestTimeout(Duration timeout) {
         requestTimeout = timeout;
@@ -126,9 +142,12 @@ public final class ClientBuilder {
     }
 
     /**
-     * HTTP/2 pings that detect a hung endpoint. Default: after 10 s of silence, with 10 s to answer, during calls only. A
-     * time of zero turns them off, and with them the probes of a client that has several endpoints. gRPC raises
-     * any other time to at least 10 s.
+     * Configures the HTTP/2 pings that detect an unresponsive endpoint.
+     *
+     * @param time the idle time before a ping, which is 10 seconds by default; gRPC raises shorter times to that. Zero
+     *     disables pings, and also the probes that a client with several endpoints sends.
+     * @param timeout how long to wait for the answer to a ping, which is 10 seconds by default
+     * @param withoutCalls whether to ping even while no call is in progress, which is false by default
      */
     @CanIgnoreReturnValue
     public ClientBuilder keepAlive(Duration time, Duration timeout, boolean withoutCalls) {
@@ -138,7 +157,7 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Size limits of one message. Default: none, so that the server's limits apply. */
+    /** Limits the size of each sent and received message, in bytes. By default only the server's limits apply. */
     @CanIgnoreReturnValue
     public ClientBuilder maxMessageBytes(int send, int receive) {
         maxSendBytes = send;
@@ -147,8 +166,9 @@ public final class ClientBuilder {
     }
 
     /**
-     * Where callbacks of dialled endpoints run. Default: a pool of up to 4,096 daemon threads, on which they may block. With {@code
-     * Runnable::run} they run on the I/O thread and must not block.
+     * Sets the executor that runs the callbacks of connections that the client opens itself. The default is a pool of
+     * up to 4,096 daemon threads, on which callbacks may block. With {@code Runnable::run} they run on the I/O thread
+     * and must not block.
      */
     @CanIgnoreReturnValue
     public ClientBuilder executor(Executor callbacks) {
@@ -157,7 +177,7 @@ public final class ClientBuilder {
     }
 
     /**
-     * Creates the client.
+     * Creates the client, which the caller must close.
      *
      * @throws IllegalArgumentException if there is no endpoint, or one is malformed
      */

@@ -42,6 +42,7 @@ public final class ClientTls {
         }
     }
 
+    /** Returns settings that use the trusted authorities and keys of an existing TLS context. */
     public static ClientTls of(SSLContext context) {
         return new ClientTls(context, null);
     }
@@ -101,16 +102,23 @@ public final class ClientTls {
         return new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0])};
     }
 
-    /** The same settings, but server certificates must be valid for this name instead of the endpoint's host. */
+    /**
+     * Returns a copy of these settings that verifies server certificates against the given name instead of the
+     * endpoint's host.
+     */
     public ClientTls withServerName(String name) {
         return new ClientTls(context, name);
     }
 
+    /**
+     * Returns the name set by {@link #withServerName}, or empty if certificates are verified against the endpoint's
+     * host.
+     */
     public Optional<String> serverName() {
         return Optional.ofNullable(serverName);
     }
 
-    /** The context, also for clients of HTTPS. */
+    /** Returns the TLS context, which an HTTPS client can use too. */
     public SSLContext sslContext() {
         return context;
     }

@@ -26,12 +26,18 @@ public final class Election {
         this.prefix = prefix;
     }
 
-    /** Waits until this candidate leads. A lease identifies one candidate. Cancelling the future withdraws it. */
+    /**
+     * Enters the election, and returns a future that completes when this candidate becomes the leader. Cancelling the
+     * future withdraws the candidate.
+     *
+     * @param lease the lease that identifies this candidate
+     * @param value the value that observers see while this candidate leads
+     */
     public CompletableFuture<Ownership> campaign(Lease lease, ByteString value) {
         return Contender.enqueue(client, prefix, lease, value);
     }
 
-    /** The leader's key and value, if there is a leader. */
+    /** Reads the current leader's key and value. The result is empty if there is no leader. */
     public CompletableFuture<Optional<KeyValue>> leader() {
         return Calls.map(
                 client.range(candidates().setLimit(1).build()),

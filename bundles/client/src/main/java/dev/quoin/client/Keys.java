@@ -7,25 +7,28 @@ import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 
 /** Builds keys and key ranges. */
 public final class Keys {
-    /** As a range end: no upper bound. As both key and range end: all keys. */
+    /** The range end that means "no upper bound". Used as both key and range end, it selects all keys. */
     public static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[] {0});
 
     private static final int QUOTED_BYTES_MAX = 256;
 
     private Keys() {}
 
-    /** The UTF-8 bytes of a key or value. */
+    /** Returns the UTF-8 bytes of a key or value. */
     public static ByteString of(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** A key for a log or a message: in quotes, with escapes for all but printable ASCII, and cut after 256 bytes. */
+    /**
+     * Formats a key for a log or an error message. The key is quoted, cut after 256 bytes, and escaped except for
+     * printable ASCII.
+     */
     public static String quoted(ByteString key) {
         int shown = Math.min(key.size(), QUOTED_BYTES_MAX);
         return '"' + TextFormat.escapeBytes(key.substring(0, shown)) + (shown < key.size() ? "\"..." : "\"");
     }
 
-    /** The range end that selects all keys with this prefix. */
+    /** Returns the range end that selects all keys with this prefix. */
     public static ByteString prefixEnd(ByteString prefix) {
         byte[] end = prefix.toByteArray();
         for (int i = end.length - 1; i >= 0; i--) {
@@ -37,14 +40,14 @@ public final class Keys {
         return UNBOUNDED;
     }
 
-    /** A request for all keys with this prefix. */
+    /** Returns a request for all keys with this prefix. */
     public static RangeRequest.Builder rangeOfPrefix(ByteString prefix) {
         return RangeRequest.newBuilder()
                 .setKey(prefix.isEmpty() ? UNBOUNDED : prefix)
                 .setRangeEnd(prefixEnd(prefix));
     }
 
-    /** A watch of all keys with this prefix. */
+    /** Returns the builder of a request to watch all keys with this prefix. */
     public static WatchCreateRequest.Builder watchOfPrefix(ByteString prefix) {
         return WatchCreateRequest.newBuilder()
                 .setKey(prefix.isEmpty() ? UNBOUNDED : prefix)

@@ -52,16 +52,17 @@ public final class Lease implements AutoCloseable {
         this.listener = listener;
     }
 
+    /** Returns the lease's ID. Set it in a put request to attach the key to this lease. */
     public long id() {
         return id;
     }
 
-    /** Whether the lease is still being renewed and, by the local clock, has not expired. */
+    /** Returns whether the lease is still being renewed and, by the local clock, has not expired. */
     public boolean isAlive() {
         return !done.isDone() && expiry - System.nanoTime() > 0;
     }
 
-    /** The time until the lease counts as lost unless it is renewed, by the local monotonic clock; zero once it has ended. */
+    /** Returns the time until the lease counts as lost unless it is renewed, by the local monotonic clock; zero once it has ended. */
     public Duration remaining() {
         return Duration.ofNanos(done.isDone() ? 0 : Math.max(0, expiry - System.nanoTime()));
     }
@@ -82,7 +83,7 @@ public final class Lease implements AutoCloseable {
                 LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
-    /** Stops renewing. The lease expires by itself. */
+    /** Stops renewing the lease without revoking it. Its keys remain until it expires. */
     @Override
     public void close() {
         done.complete(null);

@@ -22,10 +22,16 @@ import java.util.function.Consumer;
  * it lists them again instead of resuming, because the history may have been compacted or the store restored meanwhile.
  */
 public final class Mirror implements AutoCloseable {
-    /** A prefix with more keys is reported as {@code RESOURCE_EXHAUSTED}, and followed again once it is smaller. */
+    /**
+     * The maximum number of keys in a mirror. With more keys, the mirror reports {@code RESOURCE_EXHAUSTED} to its
+     * failure callback, and recovers when enough have been deleted.
+     */
     public static final int KEYS_MAX = 10_000;
 
-    /** The same for the size of its keys and values. */
+    /**
+     * The maximum total size of a mirror's entries, in bytes. Exceeding it has the same effect as exceeding
+     * {@link #KEYS_MAX}.
+     */
     public static final int BYTES_MAX = 16 << 20;
 
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -168,7 +174,10 @@ public final class Mirror implements AutoCloseable {
         }
     }
 
-    /** Stops following, and waits up to 5 s for a listener that is running. */
+    /**
+     * Stops updating the mirror. If the listener is running on another thread, this method waits up to 5 seconds for it
+     * to return.
+     */
     @Override
     public void close() {
         closed.complete(null);

@@ -23,20 +23,22 @@ public final class Ownership {
         this.entry = entry;
     }
 
+    /** Returns the key that represents this owner in the lock or election. */
     public ByteString key() {
         return entry.getKey();
     }
 
+    /** Returns the lease that the owner's key is attached to. */
     public Lease lease() {
         return lease;
     }
 
-    /** The create revision of the key. Every later owner has a larger one. */
+    /** Returns the create revision of the key. Every later owner has a larger one. */
     public long fencingToken() {
         return entry.getCreateRevision();
     }
 
-    /** A comparison that holds only while this owner holds the key. Add it to each transaction that needs the lock. */
+    /** Returns a comparison that holds only while this owner holds the key. Add it to each transaction that needs the lock. */
     public Compare fence() {
         return Contender.createdAt(key(), fencingToken());
     }
@@ -48,7 +50,11 @@ public final class Ownership {
         return Calls.map(client.txn(fenced(RequestOp.newBuilder().setRequestPut(put))), TxnResponse::getSucceeded);
     }
 
-    /** Unlocks or resigns. Completes with false if the ownership had ended, also by an attempt whose answer was lost. */
+    /**
+     * Releases the lock or resigns the leadership, without revoking the lease. The future completes with false if the
+     * ownership had already ended. That includes the case where this call succeeded, lost its response, and was
+     * retried.
+     */
     public CompletableFuture<Boolean> release() {
         TxnRequest delete = fenced(RequestOp.newBuilder()
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key())));

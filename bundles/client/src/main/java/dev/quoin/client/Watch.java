@@ -99,6 +99,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    /** Cancels the watch and completes {@link #done()}. It does not wait for a listener that is running. */
     @Override
     public void close() {
         done.complete(null);

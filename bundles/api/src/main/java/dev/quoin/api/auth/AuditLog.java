@@ -2,7 +2,7 @@ package dev.quoin.api.auth;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Records who changed what, and who was refused. Any thread; never blocks. */
+/** Records who changed what, and whose requests were refused. It is thread-safe and never blocks. */
 @ProviderType
 public interface AuditLog {
     /**

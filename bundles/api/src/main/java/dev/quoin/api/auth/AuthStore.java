@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The users, roles and tokens of one member. It identifies a caller and the ranges that its roles cover; the member
- * decides which permissions a request needs. {@link #apply} and {@link #reload} belong to the apply thread, all else to
- * any thread.
+ * Holds the users, roles and tokens of one member. It identifies a caller and the key ranges that the caller's roles
+ * cover; the member decides which permissions a request needs.
+ *
+ * <p>Only the thread that applies log entries may call {@link #apply} and {@link #reload}. Any thread may call the
+ * other methods.
  */
 @ProviderType
 public interface AuthStore extends AutoCloseable {
-    /** The state after the last applied entry. */
+    /** Returns the users, roles and permissions as of the last applied log entry. */
     AuthState state();
 
     /**
@@ -32,32 +34,40 @@ public interface AuthStore extends AutoCloseable {
     /** Replaces the state by that of another store, and drops the simple tokens of users whose password differs there. */
     void reload(StateStore store) throws IOException;
 
-    /** The owner of a token; null for one that is unknown, expired, or signed but not yet verified. Does not block. */
+    /**
+     * Returns the owner of a token, without blocking. The result is null if the token is unknown, has expired, or is a
+     * signed token that has not yet passed {@link #verify}.
+     */
     @Nullable
     Identity identify(String token);
 
-    /** The index of the log entry that a simple token claims to come from; 0 for any other text. */
+    /** Returns the index of the log entry that a simple token claims to come from; 0 for any other text. */
     long issuedAt(String token);
 
-    /** Whether tokens are signed, so that a new one must pass {@link #verify} before it is identified. */
+    /** Returns whether tokens are signed, so that a new one must pass {@link #verify} before it is identified. */
     boolean signsTokens();
 
-    /** Checks a token's signature and remembers a valid one. Blocks. */
+    /** Checks a token's signature and remembers a valid one. This method blocks. */
     void verify(String token);
 
-    /** Reads the signing keys again, and uses them if they have changed. Blocks. */
+    /** Reads the signing keys again, and uses them if they have changed. This method blocks. */
     void reloadKeys();
 
-    /** Checks a password. Blocks for the time that bcrypt takes. */
+    /**
+     * Checks a user's password. This method blocks while bcrypt runs.
+     *
+     * @throws MemberException with etcd's error if the login is refused
+     */
     Login login(String user, String password) throws MemberException;
 
-    /** The bcrypt hash of a password's first 72 bytes, in base64 as log entries carry it. Blocks. */
+    /** Returns the bcrypt hash of a password's first 72 bytes, in base64 as log entries carry it. This method blocks. */
     String hash(String password);
 
-    /** The audit log, or null where none is configured. */
+    /** Returns the audit log, or null if none is configured. */
     @Nullable
     AuditLog auditLog();
 
+    /** Discards the tokens held in memory and closes the audit log. The caller of {@link AuthStores#open} calls it. */
     @Override
     void close();
 }

@@ -8,9 +8,10 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface AuthStores {
     /**
-     * Reads the three auth buckets of a store, and the key files that the options name.
+     * Loads the users and roles from a store, and reads the key files that the options name. This method blocks. The
+     * caller must close the result.
      *
-     * @throws IOException also for options that cannot be used; the message names the flag
+     * @throws IOException if reading fails, or if an option is invalid, in which case the message names the flag
      */
     AuthStore open(StateStore store, AuthOptions options) throws IOException;
 }

@@ -1,7 +1,8 @@
 /**
- * Users, roles, permissions and tokens as replicated state.
+ * Users, roles, permissions and tokens, as part of the replicated state.
  *
- * <p>Provided by {@code auth}, consumed by {@code server}. Edges use {@code dev.quoin.api.server.AuthRequests}.
+ * <p>The {@code auth} bundle provides these services to the {@code server} bundle. Bundles that serve clients use
+ * {@link dev.quoin.api.server.AuthRequests} instead.
  */
 @Export
 @Version("1.0.1")

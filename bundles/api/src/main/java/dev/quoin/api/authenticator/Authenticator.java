@@ -5,24 +5,28 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Turns a bearer token, or a name and password, into the name of an existing etcd user. Implement either method or both.
+ * Maps a bearer token, or a name and password, to an existing etcd user. Implement either method or both, and register
+ * the object as an OSGi service.
  *
- * <p>The member that the client called asks its authenticators about credentials that etcd's own do not match, in the order of their
- * {@code service.ranking}, the highest first, until one accepts. It refuses a user that does not exist, and one with the root role
- * unless {@code --authenticator-allow-root} is set. Authenticators never run when an entry is applied. What one has accepted is valid
- * only while its service is registered.
+ * <p>If etcd's built-in authentication does not recognize a client's credentials, the member that the client called
+ * asks its authenticators in descending order of {@code service.ranking}, until one accepts them. The member refuses a
+ * user that does not exist, and refuses a user with the root role unless {@code --authenticator-allow-root} is set.
+ * Authenticators never run when a log entry is applied. A login is valid only while the authenticator that accepted it
+ * is registered.
  *
- * <p>The methods are called on threads that are this authenticator's alone, several at a time, and may block. A call that throws or
- * takes more than five seconds accepts nothing: the client gets {@code UNAVAILABLE} unless another authenticator accepts. The member
- * logs the class and the origin of an exception, but not its message, which could quote the credentials.
+ * <p>The methods are called concurrently, on threads dedicated to this authenticator, and may block. If a call throws
+ * or takes more than five seconds, the client gets {@code UNAVAILABLE} unless another authenticator accepts the
+ * credentials. The member logs the class and the origin of an exception, but not its message, which could quote the
+ * credentials.
  */
 @ConsumerType
 public interface Authenticator {
     /**
-     * Checks a token that came with a request, or as the password of a login. It has at most 16,384 printable ASCII characters and no
-     * spaces. Each member that the client calls asks for itself, and asks again every minute while the token is in use.
+     * Checks a token that came with a request, or as the password of a login. It has at most 16,384 printable ASCII
+     * characters and no spaces. Each member that the client calls asks for itself, and asks again every minute while
+     * the token is in use.
      *
-     * @return empty to decline
+     * @return the user and the expiry of the login, or empty if this authenticator does not accept the token
      * @throws IOException if the token cannot be checked now
      */
     default Optional<Authentication> checkToken(String token) throws IOException {
@@ -30,10 +34,10 @@ public interface Authenticator {
     }
 
     /**
-     * Checks the name and password of a login, after {@link #checkToken} has declined the password. The client gets a random token,
-     * which is valid until the login expires on each member that has an authenticator of this class.
+     * Checks the name and password of a login, after {@link #checkToken} has declined the password. The client gets a
+     * random token, which is valid until the login expires on each member that has an authenticator of this class.
      *
-     * @return empty to decline
+     * @return the user and the expiry of the login, or empty if this authenticator does not accept the credentials
      * @throws IOException if the password cannot be checked now
      */
     default Optional<Authentication> checkPassword(String name, String password) throws IOException {

@@ -5,8 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Runs discovery. The methods return at once. Their futures fail with a {@link DiscoveryException}, and cancelling one ends
- * its work. An unreachable discovery service is retried until then.
+ * Finds the members of a cluster through a discovery service or DNS SRV records.
+ *
+ * <p>The methods do not block. Their futures fail with a {@link DiscoveryException}. An unreachable discovery service
+ * is retried until the caller cancels the future.
  */
 @ProviderType
 public interface Discovery {
@@ -19,9 +21,18 @@ public interface Discovery {
      */
     CompletableFuture<String> join(DiscoverySettings settings, long memberId, String name, List<String> peerUrls);
 
-    /** As {@link #join}, but registers nothing. DNS records that match one of the peer URLs get the given name. */
+    /**
+     * Looks up the members as {@link #join} does, but without registering a member. A DNS record that matches one of
+     * the peer URLs gets the given name.
+     *
+     * @return the members, in the form of {@code --initial-cluster}
+     */
     CompletableFuture<String> members(DiscoverySettings settings, String name, List<String> peerUrls);
 
-    /** The {@code _etcd-client-ssl} and {@code _etcd-client} records of a domain; {@code serviceName} may be empty. */
+    /**
+     * Looks up the {@code _etcd-client-ssl} and {@code _etcd-client} SRV records of a domain.
+     *
+     * @param serviceName the suffix of the SRV service name, or the empty string for none
+     */
     CompletableFuture<List<SrvRecord>> clientEndpoints(String domain, String serviceName);
 }

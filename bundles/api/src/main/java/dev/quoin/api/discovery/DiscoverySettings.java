@@ -4,9 +4,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** etcd's {@code --discovery} flags, by name. Lists are comma-separated, and durations are in milliseconds. */
+/**
+ * The values of {@code --discovery} and of the flags that begin with {@code --discovery-}.
+ *
+ * @param flags the values by flag name, without leading dashes; lists are comma-separated, and durations are in
+ *     milliseconds
+ */
 public record DiscoverySettings(Map<String, String> flags) {
 
+    /** Creates settings from a copy of the given map. */
     public DiscoverySettings {
         flags = Map.copyOf(flags);
     }
@@ -22,21 +28,25 @@ public record DiscoverySettings(Map<String, String> flags) {
         return new DiscoverySettings(flags);
     }
 
-    /** The value of a flag; empty if it is not set. */
+    /** Returns the value of a flag; empty if it is not set. */
     public String get(String flag) {
         return flags.getOrDefault(flag, "");
     }
 
-    /** Whether members register with a v2 or v3 discovery service. */
+    /** Returns whether members register with a v2 or v3 discovery service. */
     public boolean usesService() {
         return !get("discovery").isEmpty() || !get("discovery-endpoints").isEmpty();
     }
 
+    /** Returns whether members are found through DNS: {@code --discovery-srv} is set, and no discovery service is. */
     public boolean usesDns() {
         return !usesService() && !get("discovery-srv").isEmpty();
     }
 
-    /** The token that member IDs derive from. A discovery service replaces {@code --initial-cluster-token}. */
+    /**
+     * Returns the token from which member IDs are derived: the v2 discovery URL or the v3 discovery token if a
+     * discovery service is used, and otherwise the given value of {@code --initial-cluster-token}.
+     */
     public String clusterToken(String initialClusterToken) {
         if (!usesService()) {
             return initialClusterToken;
@@ -44,7 +54,7 @@ public record DiscoverySettings(Map<String, String> flags) {
         return get("discovery").isEmpty() ? get("discovery-token") : get("discovery");
     }
 
-    /** Names only: the values include a password. */
+    /** Returns the names of the flags without their values, which may include a password. */
     @Override
     public String toString() {
         return "DiscoverySettings" + new TreeSet<>(flags.keySet());

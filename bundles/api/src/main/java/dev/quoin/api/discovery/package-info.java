@@ -1,4 +1,13 @@
-/** How a new member finds its cluster, and a proxy its endpoints: by a discovery service or by DNS SRV records. */
+/**
+ * Lets a new member find its cluster, and a proxy its endpoints, through a discovery service or DNS SRV records.
+ *
+ * <p>This example uses the {@link dev.quoin.api.discovery.Discovery} service to find the client URLs of a domain:
+ *
+ * <pre>{@code
+ * CompletableFuture<List<String>> urls = discovery.clientEndpoints("example.com", "")
+ *         .thenApply(records -> records.stream().map(SrvRecord::url).toList());
+ * }</pre>
+ */
 @Export
 @NullMarked
 @Version("1.0.0")

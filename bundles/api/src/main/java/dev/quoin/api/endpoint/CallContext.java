@@ -3,22 +3,31 @@ package dev.quoin.api.endpoint;
 import dev.quoin.api.memory.Charge;
 import org.jspecify.annotations.Nullable;
 
-/** What the endpoint tells a gRPC service while a call starts: in an interceptor, or in {@code ServerCallHandler.startCall}. */
+/**
+ * Gives a gRPC service access to the memory charge of a call. The context is thread-local and is set only while the
+ * call starts, so read it in an interceptor or in {@code ServerCallHandler.startCall}.
+ */
 public final class CallContext {
     private static final ThreadLocal<@Nullable Charge> MEMORY = new ThreadLocal<>();
 
     private CallContext() {}
 
     /**
-     * The call's part of the memory budget, which is given back when the call ends. It covers the call, its request and its unread
-     * responses; a request of a stream only until the service has taken it. A service adds what else it builds or keeps.
+     * Returns the current call's charge against the memory budget, or an uncounted charge if no call is starting. The
+     * endpoint closes the charge when the call ends.
+     *
+     * <p>The charge covers the call, its request and its unread responses. A streamed request is covered only until it
+     * is delivered to the service. The service must add any other memory that it allocates or keeps.
      */
     public static Charge memory() {
         Charge charge = MEMORY.get();
         return charge == null ? Charge.uncounted() : charge;
     }
 
-    /** For a transport: starts a call, during which {@link #memory} is the given charge. */
+    /**
+     * Runs the task that starts a call on the current thread, while {@link #memory} returns the given charge.
+     * Transports call this method; services do not need it.
+     */
     public static void start(Charge memory, Runnable start) {
         Charge outer = MEMORY.get();
         MEMORY.set(memory);

@@ -5,14 +5,16 @@ import javax.net.ssl.SSLContext;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * TLS for connections to other members' client ports. It presents this member's {@code --cert-file} and trusts its {@code
- * --trusted-ca-file}; with {@code --auto-tls} it trusts any certificate. Any thread; reads files.
+ * Provides TLS for connections to other members' client ports. It presents this member's {@code --cert-file} and trusts
+ * its {@code --trusted-ca-file}; with {@code --auto-tls} it trusts any certificate. It is thread-safe, and may block to
+ * read files.
  */
 @ProviderType
 public interface ClientTls {
 
     /**
-     * The same context until a file or a setting changes. Its engines check the certificate against their peer host.
+     * Returns the TLS context, which is cached until a file or a setting changes. Its engines verify the server's
+     * certificate against their peer host name.
      *
      * @throws IOException if the files cannot be used
      */

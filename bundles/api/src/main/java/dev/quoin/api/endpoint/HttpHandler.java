@@ -3,26 +3,34 @@ package dev.quoin.api.endpoint;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Answers HTTP requests below certain paths. Registered as a service with {@link #PATHS} and {@link #LISTENERS}; comes and
- * goes while the ports stay open.
+ * Handles the HTTP requests for a set of paths. Register it as an OSGi service with the properties {@link #PATHS} and
+ * {@link #LISTENERS}. Handlers can be added and removed while the ports stay open.
+ *
+ * <p>All methods are called on network event loops, possibly on several at once, and must not block.
  */
 @ConsumerType
 public interface HttpHandler {
 
-    /** Service property, {@code String[]}: paths; one that ends with {@code /} covers all below it. The longest wins. */
+    /**
+     * The service property ({@code String[]}) that lists the handler's paths. A path that ends with {@code /} also
+     * matches all paths below it. A request goes to the handler with the longest match.
+     */
     String PATHS = "quoin.http.paths";
 
-    /** Service property, {@code String[]}: which listeners, of {@code client}, {@code metrics}, {@code peer}. */
+    /**
+     * The service property ({@code String[]}) that lists the listeners on which the handler serves: any of
+     * {@code client}, {@code metrics} and {@code peer}.
+     */
     String LISTENERS = "quoin.http.listeners";
 
     /**
-     * Answers one request, now or later, exactly once. Called on an event loop: must not block. An exception becomes
-     * status 500.
+     * Handles one request. The handler must respond exactly once, either in this call or later from any thread. This
+     * method runs on an event loop and must not block. If it throws, the client gets status 500.
      */
     void handle(HttpRequest request, HttpResponder responder);
 
     /**
-     * Whether a request on a client listener waits while the member starts. Only pages that tell nothing of the member's data,
+     * Returns whether a request on a client listener waits while the member starts. Only pages that tell nothing of the member's data,
      * such as health and metrics, return false. Called on an event loop, repeatedly while the request waits.
      */
     default boolean waitsForMember(HttpRequest head) {
@@ -30,22 +38,26 @@ public interface HttpHandler {
     }
 
     /**
-     * Whether the handler lacks a service of another bundle. While a bundle is being updated, its requests on a client listener then
-     * wait. Called on an event loop, repeatedly while a request waits.
+     * Returns whether a service that this handler needs is currently missing. If so, and a bundle is being updated, the
+     * endpoint delays the handler's requests on client listeners. It is called on an event loop, repeatedly while a
+     * request waits.
      */
     default boolean lacksService() {
         return false;
     }
 
     /**
-     * Whether a request may use the memory budget's reserve: a health check, a keep-alive, or a request that frees memory. Called on
+     * Returns whether a request may use the memory budget's reserve: a health check, a keep-alive, or a request that frees memory. Called on
      * an event loop.
      */
     default boolean isEssential(HttpRequest head) {
         return !waitsForMember(head);
     }
 
-    /** Answers a request for which there is no memory, in the form of the handler's protocol. Called on an event loop. */
+    /**
+     * Sends the error response for a request that does not fit into the memory budget. The default is status 429 with
+     * the reason as plain text; override it to use the error format of your protocol. It is called on an event loop.
+     */
     default void refuse(HttpRequest head, HttpResponder responder, String reason) {
         responder.respond(429, "text/plain; charset=utf-8", reason + "\n");
     }

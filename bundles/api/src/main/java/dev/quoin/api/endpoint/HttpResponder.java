@@ -8,8 +8,8 @@ import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Takes the response to one request, over HTTP/1.1 or HTTP/2. Any thread, at any later time: a request that waits holds no
- * thread and has no time limit.
+ * Sends the response to one request, over HTTP/1.1 or HTTP/2. A handler may keep the responder and call it later from
+ * any thread. A request that waits for its response occupies no thread and has no time limit.
  */
 @ProviderType
 public interface HttpResponder {
@@ -19,15 +19,17 @@ public interface HttpResponder {
      */
     int REQUEST_COPIES = 3;
 
-    /** Answers and ends. */
+    /** Sends a complete response, which ends the request. */
     void respond(int status, Map<String, String> headers, byte[] body);
 
-    /** Answers with text of a content type and ends. */
+    /** Sends a complete response with a text body in UTF-8, which ends the request. */
     default void respond(int status, String contentType, String body) {
         respond(status, Map.of("Content-Type", contentType), body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Begins an answer of unknown length. */
+    /**
+     * Starts a response of unknown length. The caller writes to the returned body and then calls {@link HttpBody#end}.
+     */
     HttpBody stream(int status, Map<String, String> headers);
 
     /**
@@ -39,51 +41,64 @@ public interface HttpResponder {
     /** Drops the connection (in HTTP/2, resets the stream), so that the client sees a partial response as an error. */
     default void abort() {}
 
-    /** The request's path and query as the client sent them, not decoded; empty where that is not known. */
+    /** Returns the request's path and query as the client sent them, not decoded; empty if that is not known. */
     default String requestTarget() {
         return "";
     }
 
     /**
-     * The request's part of the memory budget, which is given back when the response has been given or the client is gone. It
-     * covers {@link #REQUEST_COPIES} times the request's head and, unless the body comes in parts, its body. A handler adds what else it builds or
-     * keeps. Where that does not fit it waits ({@link Charge#addOrWait}), or answers {@link HttpHandler#refuse} if nothing has been
-     * written.
+     * Returns the request's charge against the memory budget. The endpoint closes it when the response is complete or
+     * the client disconnects.
+     *
+     * <p>The charge covers {@link #REQUEST_COPIES} times the request's head and, unless it is streamed, its body. A
+     * handler must add any other memory that it allocates or keeps. If that does not fit, the handler waits with
+     * {@link Charge#addOrWait}, or calls {@link HttpHandler#refuse} if nothing has been written.
      */
     default Charge memory() {
         return Charge.uncounted();
     }
 
-    /** Runs a task on the connection's event loop, later; at once where there is none. For a request that has waited for memory. */
+    /**
+     * Queues a task on the connection's event loop, or runs it at once if there is no event loop. Use it to resume a
+     * request that has waited for memory. The task must not block.
+     */
     default void later(Runnable task) {
         task.run();
     }
 
-    /** Whether the request came over TLS. */
+    /** Returns whether the request came over TLS. */
     default boolean secure() {
         return false;
     }
 
     /**
-     * Accepts a request for which {@link WebSocket#requested} holds, instead of a response. A malformed handshake is
-     * answered with status 400, and the listener is notified that the socket is closed.
+     * Upgrades the connection to a WebSocket instead of sending a response. Call it only if {@link WebSocket#requested}
+     * is true for the request. A malformed handshake is answered with status 400, and the listener is notified that the
+     * socket is closed.
      *
-     * @param headers added to the response 101, for example {@code Sec-WebSocket-Protocol}
+     * @param headers extra headers for the 101 response, such as {@code Sec-WebSocket-Protocol}
+     * @throws UnsupportedOperationException if this responder does not support WebSocket
      */
     default WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener) {
         throw new UnsupportedOperationException("this responder cannot upgrade to WebSocket");
     }
 
-    /** The rest of an answer. */
+    /** The body of a streamed response, as returned by {@link HttpResponder#stream}. */
     @ProviderType
     interface HttpBody {
 
-        /** Sends a part; false where the caller should wait for {@link #onWritable}. */
+        /**
+         * Sends the next part of the body.
+         *
+         * @return false if the caller should wait for {@link #onWritable} before it writes more
+         */
         boolean write(byte[] part);
 
         /**
-         * Sends several parts, each from its position to its limit, in order and at once; otherwise as {@link
-         * #write(byte[])}. What they hold must not change afterwards.
+         * Sends several buffers in order, each from its position to its limit. The caller must not change their
+         * contents afterwards.
+         *
+         * @return false if the caller should wait for {@link #onWritable} before it writes more
          */
         default boolean write(List<ByteBuffer> parts) {
             boolean more = true;
@@ -95,18 +110,21 @@ public interface HttpResponder {
             return more;
         }
 
-        /** Runs a task where {@link #write} costs no hand-over: on the connection's event loop, if there is one. */
+        /**
+         * Runs a task on the connection's event loop, where writing needs no switch of threads. Without an event loop,
+         * the task runs on the calling thread. It must not block.
+         */
         default void execute(Runnable task) {
             task.run();
         }
 
-        /** Runs a task once when the connection takes more, or when it is gone. */
+        /** Runs a task once, when the connection can accept more data or has closed. */
         void onWritable(Runnable task);
 
-        /** Whether the caller is still there. */
+        /** Returns whether the client is still connected. */
         boolean open();
 
-        /** Ends the answer. */
+        /** Completes the response. Nothing may be written afterwards. */
         void end();
     }
 }

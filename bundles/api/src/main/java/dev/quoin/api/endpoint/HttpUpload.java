@@ -2,21 +2,24 @@ package dev.quoin.api.endpoint;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** The body of a request as it comes. Called on one event loop, in order: must not block. */
+/**
+ * Receives the body of a request in parts, as they arrive. The endpoint calls the methods in order on one event loop,
+ * so they must not block.
+ */
 @ConsumerType
 public interface HttpUpload {
 
     /**
-     * The next part, the receiver's to keep.
+     * Receives the next part of the body. The implementation may keep the array.
      *
-     * @param resume where false was returned: to be run once when the next part may come
-     * @return whether the next part may come at once; reading from the connection stops while it may not
+     * @param resume the task to run once, after returning false, when the implementation is ready for the next part
+     * @return true to continue, or false to pause reading from the connection
      */
     boolean part(byte[] bytes, Runnable resume);
 
-    /** The body is complete. */
+    /** Is called after the last part, when the body is complete. */
     void end();
 
-    /** The caller is gone before the end; nothing can be answered. */
+    /** Is called if the client disconnects before the body is complete. No response can be sent. */
     void aborted(Throwable cause);
 }

@@ -4,7 +4,7 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 
 /**
- * Where a member listens, for clients or for other members.
+ * A URL at which a member listens for clients or for other members.
  *
  * @param scheme {@code http}, {@code https}, {@code unix} or {@code unixs}
  * @param place {@code host:port}, or the path of the socket
@@ -14,9 +14,10 @@ public record MemberUrl(String scheme, String place) {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * Reads a URL; a path behind the port is passed over.
+     * Parses a URL, ignoring any path after the port.
      *
-     * @throws URISyntaxException if the scheme is another one, there is no host, or the port is no number from 0 to 65535
+     * @throws URISyntaxException if the scheme is unsupported, the host is missing, or the port is not a number from 0
+     *     to 65535
      */
     public static MemberUrl parse(String text) throws URISyntaxException {
         int colon = text.indexOf("://");
@@ -38,24 +39,27 @@ public record MemberUrl(String scheme, String place) {
         }
     }
 
-    /** Whether it is served over TLS. */
+    /** Returns whether the scheme uses TLS, as {@code https} and {@code unixs} do. */
     public boolean secure() {
         return scheme.equals("https") || scheme.equals("unixs");
     }
 
-    /** Whether it is a socket file. */
+    /** Returns whether this URL names a Unix domain socket. */
     public boolean isFile() {
         return scheme.startsWith("unix");
     }
 
-    /** The host without brackets; for a socket file, what a certificate is checked against: all before a first colon. */
+    /**
+     * Returns the host, without the brackets of an IPv6 address. For a Unix domain socket it returns the path up to the
+     * first colon, which is the name that certificates are verified against.
+     */
     public String host() {
         int end = isFile() ? place.indexOf(':') : portColon();
         String host = end < 0 ? place : place.substring(0, end);
         return bracketed(host) ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** The port, or -1 where none is given. */
+    /** Returns the port, or -1 if none is given. */
     public int port() {
         int colon = isFile() ? -1 : portColon();
         return colon < 0 ? -1 : Integer.parseInt(place.substring(colon + 1));

@@ -5,14 +5,15 @@ import javax.net.ssl.SSLEngine;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * TLS for connections to other members' peer ports, as the {@code --peer-…} flags ask for it: own certificate, trusted
- * authorities, the names that a member's certificate must carry. Files that changed are read again. Any thread; reads files.
+ * Provides TLS for connections to other members' peer ports. The peer TLS flags set this member's certificate, the
+ * trusted authorities, and the names that a peer's certificate must have. This service is thread-safe. It may block,
+ * because it reloads files that have changed.
  */
 @ProviderType
 public interface PeerTls {
 
     /**
-     * An engine for one connection, in client mode, that checks the certificate against the host.
+     * Creates a client-mode engine for one connection, which verifies the peer's certificate against the host.
      *
      * @throws IOException if the files cannot be used
      */

@@ -2,7 +2,10 @@ package dev.quoin.api.endpoint;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Registered by a proxy, which has no member that could be ready. The endpoint runs it once its ports are open. */
+/**
+ * A callback that the endpoint runs once its ports are open. A proxy registers it as a service, because a proxy has no
+ * member to signal readiness.
+ */
 @ConsumerType
 @FunctionalInterface
 public interface ProxyReady extends Runnable {}

@@ -1,10 +1,12 @@
 package dev.quoin.api.endpoint;
 
 /**
- * All values of the service property {@code quoin.role}, which tells apart services of a general type. The launcher and the test
- * kits are outside the framework, so their services have types of the JDK.
+ * The values of the service property {@code quoin.role}, which distinguishes services that share a general-purpose
+ * interface. The launcher and the test kits run outside the OSGi framework, so their services use JDK interfaces. Each
+ * constant's description gives the interface, the provider and the purpose of the service.
  */
 public final class ServiceRoles {
+    /** The name of the service property. */
     public static final String PROPERTY = "quoin.role";
 
     /**
@@ -12,7 +14,10 @@ public final class ServiceRoles {
      */
     public static final String FATAL = "fatal";
 
-    /** {@code Consumer<String>}, from the same: is called when a member has stopped after removal from its cluster. */
+    /**
+     * Marks a {@code Consumer<String>}, from the launcher and {@code operations}, that receives the reason when a
+     * member has stopped because it was removed from its cluster.
+     */
     public static final String RETIRED = "retired";
 
     /** {@code Predicate<String>}, from a running operation: returns true if it handles the failure of the member. */
@@ -24,7 +29,7 @@ public final class ServiceRoles {
      */
     public static final String BUNDLES_STARTED = "bundles-started";
 
-    /** {@code Runnable}, from the launcher: is run when clients are served. */
+    /** Marks the launcher's {@code Runnable} that is run when the process begins to serve clients. */
     public static final String SERVING = "serving";
 
     /** {@code Function} and {@code Supplier}, from the launcher: refreshes a bundle, and returns the last refresh. */
@@ -39,10 +44,13 @@ public final class ServiceRoles {
     /** {@code Runnable}, from a test: while it is registered, connections to and from other members are closed. */
     public static final String ISOLATED = "isolated";
 
-    /** {@link PortsOpen} as a {@code BooleanSupplier}. A starting member waits for all of this role. */
+    /**
+     * Marks {@link PortsOpen} when it is registered as a {@code BooleanSupplier}. A starting member waits until all
+     * services with this role return true.
+     */
     public static final String PORTS_OPEN = "ports-open";
 
-    /** {@link ProxyReady} as a {@code Runnable}. */
+    /** Marks {@link ProxyReady} when it is registered as a {@code Runnable}. */
     public static final String PROXY_READY = "proxy-ready";
 
     /** {@code io.grpc.Channel}, and {@code dev.quoin.client.Client}: calls this process's member while it serves. */

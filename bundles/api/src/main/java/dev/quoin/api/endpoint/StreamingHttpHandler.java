@@ -3,18 +3,24 @@ package dev.quoin.api.endpoint;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Takes a request's body in parts, as it comes: for bodies that are too large to hold. Registered like, and as, an
- * {@link HttpHandler}.
+ * An HTTP handler that can receive a request body in parts, for bodies that are too large to hold in memory. Register
+ * it under the {@link HttpHandler} interface, with the same service properties.
  */
 @ConsumerType
 public interface StreamingHttpHandler extends HttpHandler {
 
     /**
-     * Whether a request's body is to be streamed; else {@link #handle} gets it whole. Called on an event loop with the head
-     * only.
+     * Chooses how the body of a request is delivered. It is called on an event loop, before the body is read.
+     *
+     * @return true to stream the body through {@link #begin}, or false to receive all of it in {@link #handle}
      */
     boolean streams(HttpRequest head);
 
-    /** Begins a request; {@code head} has an empty body. Called on an event loop: must not block. */
+    /**
+     * Starts a streamed request, and returns the receiver of its body. It is called on an event loop and must not
+     * block.
+     *
+     * @param head the request, with an empty body
+     */
     HttpUpload begin(HttpRequest head, HttpResponder responder);
 }

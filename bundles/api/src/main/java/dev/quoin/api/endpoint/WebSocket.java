@@ -6,35 +6,45 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The server's end of a WebSocket (RFC 6455), from {@link HttpResponder#upgrade}. The endpoint joins fragments, answers pings
- * and limits a message to the size of a request body. Any thread.
+ * and limits a message to the size of a request body. It is thread-safe.
  */
 @ProviderType
 public interface WebSocket {
 
-    /** Whether a request asks for an upgrade to WebSocket. */
+    /** Returns whether a request asks for an upgrade to WebSocket. */
     static boolean requested(HttpRequest request) {
         return request.header("upgrade").equalsIgnoreCase("websocket")
                 && request.header("connection").toLowerCase(Locale.ROOT).contains("upgrade");
     }
 
-    /** Sends a text message, given in UTF-8; false where the caller should wait for {@link #onWritable}. */
+    /**
+     * Sends a text message that is encoded in UTF-8.
+     *
+     * @return false if the caller should wait for {@link #onWritable} before it sends more
+     */
     boolean sendText(byte[] utf8);
 
     /**
-     * As {@link #sendText}, for a fragment of a message that is too large to hold whole. No other message may be sent until the
-     * last fragment has been.
+     * Sends one fragment of a text message that is too large to hold in memory. No other message may be sent between
+     * the first and the last fragment.
+     *
+     * @return false if the caller should wait for {@link #onWritable} before it sends more
      */
     default boolean sendTextFragment(byte[] utf8, boolean first, boolean last) {
         throw new UnsupportedOperationException("this endpoint sends no fragments");
     }
 
-    /** Sends a binary message; false where the caller should wait for {@link #onWritable}. */
+    /**
+     * Sends a binary message.
+     *
+     * @return false if the caller should wait for {@link #onWritable} before it sends more
+     */
     boolean sendBinary(byte[] bytes);
 
-    /** Runs a task once, on the event loop, when the connection takes more or is gone. */
+    /** Runs a task once, on the event loop, when the connection can accept more data or has closed. */
     void onWritable(Runnable task);
 
-    /** Whether the connection is still open. */
+    /** Returns whether the connection is still open. */
     boolean open();
 
     /** Sends a normal close frame after the messages sent so far, and closes the connection. */
@@ -45,10 +55,11 @@ public interface WebSocket {
     interface Listener {
 
         /**
-         * A whole text or binary message, the receiver's to keep. Must not block.
+         * Receives a complete text or binary message. The listener may keep the array, and must not block.
          *
-         * @param resume where false was returned: to be run once, on any thread, when the next message may come
-         * @return whether the next message may come at once; the connection is not read while it may not
+         * @param resume the task to run once, on any thread, when a listener that returned false is ready for the next
+         *     message
+         * @return true to continue, or false to pause reading from the connection
          */
         boolean message(byte[] bytes, Runnable resume);
 

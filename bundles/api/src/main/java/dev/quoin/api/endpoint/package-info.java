@@ -1,9 +1,17 @@
 /**
- * How an edge puts its paths on the member's ports.
+ * Lets a bundle serve HTTP paths and gRPC services on the member's ports.
  *
- * <p>Edges register services; {@code endpoint} picks them up and lets them go while its ports stay
- * open. gRPC services are {@code io.grpc.BindableService} services; HTTP paths are
- * {@link dev.quoin.api.endpoint.HttpHandler} services.
+ * <p>Register an {@link dev.quoin.api.endpoint.HttpHandler} or an {@code io.grpc.BindableService} as an OSGi service.
+ * The {@code endpoint} bundle adds and removes such services while its ports stay open. This handler serves a public
+ * page; one that needs the root role checks it with {@link dev.quoin.api.server.AuthRequests#requireRoot}.
+ *
+ * <pre>{@code
+ * HttpHandler handler = (request, responder) -> responder.respond(200, "text/plain", "hello");
+ * Dictionary<String, Object> properties = new Hashtable<>();
+ * properties.put(HttpHandler.PATHS, new String[] {"/hello"});
+ * properties.put(HttpHandler.LISTENERS, new String[] {"client"});
+ * bundleContext.registerService(HttpHandler.class, handler, properties);
+ * }</pre>
  */
 @Export
 @Version("1.0.3")

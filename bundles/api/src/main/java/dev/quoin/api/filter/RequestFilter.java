@@ -5,13 +5,14 @@ import java.time.Duration;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Sees the authorised v3 requests that clients send to this member, by any route, and may refuse them. Filters are
- * asked in the order of their {@code service.ranking}, the highest first, and the first refusal ends the request. They
- * come and go while the member serves. They never run when an entry is applied, so members with different filters hold
- * the same data.
+ * A service that inspects, and may refuse, the authorised v3 requests that clients send to this member over any
+ * protocol. The member calls filters in descending order of {@code service.ranking}, and the first refusal ends the
+ * request. Filters can be registered and unregistered while the member serves. They never run when a log entry is
+ * applied, so members with different filters hold the same data.
  *
- * <p>While a filter is absent and expected, the requests that it would see wait for it: during an update, and while its component
- * waits for a service or has failed. So a filter that reads keys in order to start must do that as {@code Caller.LOCAL}.
+ * <p>While a filter is absent and expected, the requests that it would see wait for it: during an update, and while its
+ * component waits for a service or has failed. So a filter that reads keys in order to start must do that as
+ * {@code Caller.LOCAL}.
  *
  * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's
  * requests that concern only keys under {@link #SETTINGS_PREFIX} or that get, add or delete {@link #SETTINGS_ROLE}.
@@ -33,7 +34,10 @@ public interface RequestFilter {
      */
     String IDLE = "quoin.filter.idle";
 
-    /** Where filters keep their settings in the cluster. They are keys like any other until {@link #SETTINGS_ROLE} is added. */
+    /**
+     * The key prefix under which filters store their settings. These keys have no special protection until the role
+     * {@link #SETTINGS_ROLE} is added.
+     */
     String SETTINGS_PREFIX = "_quoin/filters/";
 
     /**
@@ -43,18 +47,23 @@ public interface RequestFilter {
     String SETTINGS_ROLE = "quoin-filters";
 
     /**
-     * Returns to let the request pass. Called on threads that are this filter's alone, several at a time. It may block briefly: a
-     * call that takes more than a second refuses its request with {@code UNAVAILABLE}, and one that throws anything else than a
-     * {@link MemberException} refuses it with {@code INTERNAL}.
+     * Checks a request, and allows it by returning normally.
+     *
+     * <p>The member calls this method concurrently, on threads dedicated to this filter. It may block briefly. If it
+     * takes more than a second, the request fails with {@code UNAVAILABLE}. If it throws anything other than a
+     * {@link MemberException}, the request fails with {@code INTERNAL}.
      *
      * @throws MemberException to refuse the request; the client gets its code and text
      */
     void check(FilteredRequest request) throws MemberException;
 
     /**
-     * Whether the request has to wait. Called before {@link #check}, on the same terms. The member holds a deferred request without a
-     * thread and asks again, at first after a few milliseconds and later twice a second. The request fails with {@code UNAVAILABLE}
-     * at its deadline, or after a minute.
+     * Returns whether the member should delay the request. It is called before {@link #check}, with the same threads,
+     * time limit and handling of exceptions.
+     *
+     * <p>A deferred request occupies no thread. The member calls this method again, at first after a few milliseconds
+     * and later twice a second. A request that is still deferred at its deadline, or after a minute, fails with
+     * {@code UNAVAILABLE}.
      *
      * @param waited for how long the member has held the request so far, for any filter
      * @throws MemberException to refuse the request

@@ -1,6 +1,6 @@
 package dev.quoin.api.memory;
 
-/** What one connection holds of a {@link MemoryBudget}. Any thread. */
+/** Tracks how much of a {@link MemoryBudget} one connection uses. It is thread-safe. */
 public final class Account {
     final MemoryBudget budget;
     final Usage usage = new Usage();
@@ -9,13 +9,13 @@ public final class Account {
         this.budget = budget;
     }
 
-    /** Opens a charge of no bytes. */
+    /** Opens an empty charge that may not use the budget's reserve. The caller must close it. */
     public Charge open(Charge.Kind kind) {
         return open(kind, false);
     }
 
     /**
-     * Opens a charge of no bytes.
+     * Opens an empty charge, which the caller must close.
      *
      * @param essential whether it may use the reserve: for keep-alives, health checks and requests that free memory
      */

@@ -6,7 +6,7 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
 import java.util.Set;
 
-/** Tells the {@link Charge.Work} of the calls of the v3 API, for the member, the JSON gateway and the proxy alike. */
+/** Classifies v3 calls by their {@link Charge.Work}. The member, the JSON gateway and the proxy all use it. */
 public final class CallTypes {
     private static final Set<String> WRITES = Set.of(
             "etcdserverpb.KV/Put",
@@ -42,7 +42,7 @@ public final class CallTypes {
 
     private CallTypes() {}
 
-    /** The type of work of a gRPC method. A transaction is a write until it is decoded, and an unknown method is a read. */
+    /** Returns the type of work of a gRPC method. A transaction is a write until it is decoded, and an unknown method is a read. */
     public static Charge.Work of(String fullMethodName) {
         return switch (fullMethodName) {
             case "etcdserverpb.Lease/LeaseKeepAlive" -> Charge.Work.RENEWAL;
@@ -51,7 +51,10 @@ public final class CallTypes {
         };
     }
 
-    /** Corrects the type of a call for which the decoded request tells more than the method. */
+    /**
+     * Refines a call's type of work once its request is decoded, if it reads a single key or is a read-only
+     * transaction.
+     */
     public static void reclassify(Charge call, Object request) {
         if (request instanceof RangeRequest range && range.getRangeEnd().isEmpty()) {
             call.classify(Charge.Work.KEY_READ);
@@ -60,7 +63,7 @@ public final class CallTypes {
         }
     }
 
-    /** Whether a decoded request is a transaction with nothing but ranges in its branches. */
+    /** Returns whether a decoded request is a transaction with nothing but ranges in its branches. */
     public static boolean isReadOnlyTxn(Object request) {
         return request instanceof TxnRequest txn && onlyRead(txn.getSuccessList()) && onlyRead(txn.getFailureList());
     }

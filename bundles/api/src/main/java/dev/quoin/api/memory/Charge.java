@@ -5,19 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes that one holder has taken from a {@link MemoryBudget}. Closing it gives them back. Any thread. */
+/** A thread-safe reservation of bytes in a {@link MemoryBudget}. Closing it releases the bytes. */
 public final class Charge implements AutoCloseable {
     /** What the bytes are for. */
     public enum Kind {
-        /** A request, which is soon gone. */
+        /** Memory that a request holds for a short time. */
         REQUEST,
-        /** What stays for as long as the client likes: a stream, a watcher, a waiter, a cache entry. */
+        /** Memory that is held for as long as the client wants, such as a stream, a watcher or a cache entry. */
         LASTING,
         /** What a call holds while it waits for memory. It has a share of its own, and keeps no other call waiting. */
         WAITING,
         /** The traffic of other members. It reduces the room for clients, but is never refused because of them. */
         PEER,
-        /** A response. It is admitted before requests, and whatever they hold, so its call may wait for it. */
+        /** Memory for a response. A call can safely wait for it, because requests never keep it from being granted. */
         RESPONSE
     }
 
@@ -39,7 +39,7 @@ public final class Charge implements AutoCloseable {
         SLOW_WATCH
     }
 
-    /** The end of the text of {@link #dropped}. */
+    /** The suffix of the error text from {@link #dropped}, by which a dropped response can be recognized. */
     public static final String RESPONSE_DROPPED = ": the response was dropped; a write may have taken effect";
 
     private static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 8);
@@ -76,15 +76,17 @@ public final class Charge implements AutoCloseable {
         this.essential = essential;
     }
 
-    /** A charge that is never refused, for a request that did not come through the endpoint. */
+    /** Returns a charge that is never refused, for a request that did not come through the endpoint. */
     public static Charge uncounted() {
         return UNLIMITED.account().open(Kind.REQUEST);
     }
 
+    /** Returns the budget that this charge counts against. */
     public MemoryBudget budget() {
         return account.budget;
     }
 
+    /** Returns the number of bytes that this charge currently holds. */
     public long bytes() {
         return bytes;
     }
@@ -97,16 +99,17 @@ public final class Charge implements AutoCloseable {
         root.work = type;
     }
 
+    /** Returns the call's type of work, which is {@link Work#READ} until {@link #classify} changes it. */
     public Work work() {
         return root.work;
     }
 
-    /** Opens another charge of the same connection, which its holder closes. */
+    /** Opens another charge for the same call, with an independent lifetime. The caller must close it. */
     public Charge sibling(Kind otherKind) {
         return new Charge(account, kind == Kind.PEER ? Kind.PEER : otherKind, essential, root);
     }
 
-    /** Opens another charge of the same connection, which ends with this one at the latest. This one keeps a reference to it. */
+    /** Opens another charge for the same call. This charge keeps a reference to it, and closes it on ending. */
     public Charge child(Kind childKind) {
         Charge child = sibling(childKind);
         synchronized (this) {
@@ -123,8 +126,8 @@ public final class Charge implements AutoCloseable {
     }
 
     /**
-     * Takes bytes before they are allocated. Returns false if they do not fit, if a charge that waits has the turn, or if this
-     * charge has ended.
+     * Tries to reserve more bytes before they are allocated, without waiting. Returns false if they do not fit, if a
+     * waiting charge is ahead of this one, or if this charge has ended.
      */
     public boolean tryAdd(long more) {
         Share target = shareWith(more);
@@ -139,7 +142,10 @@ public final class Charge implements AutoCloseable {
         return added;
     }
 
-    /** As {@link #tryAdd}, but up to the limit of the whole budget: for a call that has been admitted and cannot wait. */
+    /**
+     * Tries {@link #tryAdd}, and then lets a request or response exceed its share, up to the limit of the whole budget.
+     * Use it for an admitted call that cannot wait. Returns whether the bytes were reserved.
+     */
     public boolean tryExtend(long more) {
         if (tryAdd(more)) {
             return true;
@@ -162,7 +168,7 @@ public final class Charge implements AutoCloseable {
         return true;
     }
 
-    /** As {@link #tryAdd}, for a new total. A smaller one always fits. */
+    /** Tries to change the total, by the rules of {@link #tryAdd}. Reducing it always succeeds. */
     public boolean trySet(long total) {
         long more = total - bytes;
         if (more > 0) {
@@ -183,7 +189,7 @@ public final class Charge implements AutoCloseable {
         }
     }
 
-    /** As {@link #add}, for a new total. */
+    /** Sets the total number of bytes, whether or not they fit into the budget. */
     public void set(long total) {
         boolean freed;
         synchronized (this) {
@@ -195,34 +201,38 @@ public final class Charge implements AutoCloseable {
     }
 
     /**
-     * Takes bytes now, or as soon as they fit. A charge waits for one amount at a time, and until it is closed. What a
-     * {@link Kind#REQUEST} holds counts as {@link Kind#WAITING} meanwhile, if {@link #canWait}.
+     * Reserves more bytes now, or queues the reservation until they fit, without blocking. A charge can wait for only
+     * one amount at a time, and closing it cancels the wait. During the wait, the bytes of a {@link Kind#REQUEST} count
+     * as {@link Kind#WAITING} if {@link #canWait} is true.
      *
-     * @param granted runs when they have been taken later, on any thread; must not block
-     * @return true if they were taken now
+     * @param granted is run on any thread if the bytes are reserved later; it must not block
+     * @return true if the bytes were reserved at once, in which case the callback is not run
      */
     public boolean addOrWait(long more, Runnable granted) {
         return (more <= MemoryBudget.SMALL_BYTES && !account.budget.isContended() && tryAdd(more))
                 || account.budget.addOrEnqueue(this, more, granted);
     }
 
-    /** Whether what this charge holds, and so many more bytes, fit into the share of calls that wait. */
+    /** Returns whether this charge's bytes plus the given number fit into the budget's share for waiting calls. */
     public boolean canWait(long more) {
         return account.budget.admission.fitsFixed(Share.WAITING, account.usage, (parked ? 0 : bytes) + more);
     }
 
-    /** Whether anything large would fit now. */
+    /** Returns whether this charge could now grow by more than {@link MemoryBudget#SMALL_BYTES}. */
     public boolean hasRoom() {
         long more = MemoryBudget.SMALL_BYTES + 1;
         return check(shareWith(more), more) == Verdict.FITS;
     }
 
-    /** Whether {@code more} bytes would fit if the budget were otherwise empty. */
+    /** Returns whether {@code more} bytes would fit if the budget were otherwise empty. */
     public boolean couldHold(long more) {
         return bytes + more <= account.budget.admission.bytesMax(kind);
     }
 
-    /** Whether bytes that were counted without room have taken the budget past its limit, and this type of work holds much of it. */
+    /**
+     * Returns whether unconditional charges, such as those of {@link #add}, have pushed the budget over its limit, and
+     * this charge's type of work holds a large part of it.
+     */
     public boolean isOverdrawn() {
         return account.budget.admission.isOverdrawn(this);
     }
@@ -259,6 +269,7 @@ public final class Charge implements AutoCloseable {
         endIfFree();
     }
 
+    /** Releases the bytes and closes the child charges, as soon as every {@link #retain} has been released. */
     @Override
     public void close() {
         synchronized (this) {

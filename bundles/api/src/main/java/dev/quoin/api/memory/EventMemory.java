@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Work} from that, so that a prompt client does not queue behind slow ones.
  *
  * <p>A batch that is refused is dropped, and read again later. The stream waits for a reservation of that batch's size, which is
- * kept until the batch comes again: otherwise other streams could take the memory meanwhile, every time. Any thread.
+ * kept until the batch comes again: otherwise other streams could take the memory meanwhile, every time. This class is thread-safe.
  */
 public final class EventMemory implements AutoCloseable {
     /** A stream may hold this much without a charge, so that small events flow whatever the budget holds. */
@@ -34,7 +34,7 @@ public final class EventMemory implements AutoCloseable {
     /** Runs tasks on the stream's own thread. */
     @FunctionalInterface
     public interface Scheduler {
-        /** Runs a task after a delay, which may be 0, and never within this call. Any thread. */
+        /** Runs a task after a delay, which may be 0, and never within this call. Any thread may call it. */
         void after(long millis, Runnable task);
     }
 
@@ -77,9 +77,11 @@ public final class EventMemory implements AutoCloseable {
     }
 
     /**
-     * Opens the memory of a stream, which must be closed when the stream ends.
+     * Creates the accounting for one watch stream. The caller must close it when the stream ends.
      *
-     * @param cost gives the bytes to charge for so many bytes of events
+     * @param call the charge of the stream's call
+     * @param cost maps the size of events to the number of bytes to charge for them
+     * @param nanoTime a monotonic clock, in nanoseconds
      */
     public EventMemory(Charge call, LongUnaryOperator cost, Scheduler scheduler, LongSupplier nanoTime) {
         this.events = call.child(Charge.Kind.RESPONSE);
@@ -89,7 +91,8 @@ public final class EventMemory implements AutoCloseable {
     }
 
     /**
-     * Charges a batch. After a refusal, call {@link #reserveOrWait} once the stream has sent what it holds.
+     * Tries to charge a batch of events, and returns whether it fits. If it does not, call {@link #reserveOrWait} once
+     * the stream has sent its pending events.
      *
      * @param current whether the batch has only events of the store's newest revision
      */
@@ -151,7 +154,7 @@ public final class EventMemory implements AutoCloseable {
      * Records the state of the stream after it has written what it could.
      *
      * @param unsentBytes the bytes of the events that it still holds
-     * @param ready whether the connection takes more
+     * @param ready whether the connection can accept more data
      */
     public synchronized void flushed(long unsentBytes, boolean ready) {
         heldBytes = unsentBytes;
@@ -213,6 +216,7 @@ public final class EventMemory implements AutoCloseable {
         }
     }
 
+    /** Releases the memory of the stream's events, and any reservation. */
     @Override
     public synchronized void close() {
         closed = true;

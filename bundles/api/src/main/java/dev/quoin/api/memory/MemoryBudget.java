@@ -5,20 +5,24 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The bytes that clients may make a process hold: requests, their decoded form, waiting calls, watchers, tokens, unread output
- * and caches. Any thread.
+ * Limits the memory that a process holds on behalf of clients: requests, their decoded form, waiting calls, watchers,
+ * tokens, unread output and caches. It is thread-safe.
  *
- * <p>Charges are divided into classes by their {@link Charge.Kind}, their {@link Charge.Work} and their size. Each class has a
- * share that the others cannot take, and may borrow what they leave unused. Within a class, connections take turns.
+ * <p>Charges are divided into classes by their {@link Charge.Kind}, their {@link Charge.Work} and their size. Each
+ * class has a share that the others cannot take, and may borrow what they leave unused. Within a class, connections
+ * take turns.
  *
- * <p>Waiting cannot deadlock. What a waiting request holds is counted apart, so it keeps no other request waiting. A response
- * needs only that other responses have left, whatever the requests hold.
+ * <p>Waiting cannot deadlock. What a waiting request holds is counted apart, so it keeps no other request waiting. A
+ * response needs only that other responses have left, whatever the requests hold.
  */
 public final class MemoryBudget {
-    /** A charge up to this size is small. */
+    /** The size in bytes up to which a charge counts as small when the budget chooses its share. */
     public static final int SMALL_BYTES = 32 << 10;
 
-    /** For this process: a quarter of the heap, or two thirds of the direct memory where that is less. */
+    /**
+     * The budget of this process. Its limit is the smaller of a quarter of the heap and two thirds of the direct
+     * memory.
+     */
     public static final MemoryBudget PROCESS = new MemoryBudget(processLimit());
 
     final Admission admission;
@@ -32,6 +36,7 @@ public final class MemoryBudget {
 
     private volatile boolean contended;
 
+    /** Creates a separate budget with a limit in bytes. Code that serves clients uses {@link #PROCESS}. */
     public MemoryBudget(long limit) {
         this.limit = limit;
         this.admission = new Admission(limit, all, waiters);
@@ -44,35 +49,40 @@ public final class MemoryBudget {
         return Math.min(heap / 4, direct / 3 * 2);
     }
 
-    /** Opens the account of a connection. It needs no closing: its charges do. */
+    /** Creates the account for one connection. Only its charges need to be closed, not the account itself. */
     public Account account() {
         return new Account(this);
     }
 
+    /** Returns the size of the budget in bytes. */
     public long limit() {
         return limit;
     }
 
+    /** Returns the bytes that are currently charged, including those of waiting calls. */
     public long used() {
         return all.active() + all.of(Share.WAITING);
     }
 
-    /** How many requests have been refused. */
+    /** Returns how many requests have been refused. */
     public long refusals() {
         return refusals.sum();
     }
 
-    /** How many charges wait for memory. */
+    /** Returns how many charges wait for memory. */
     public synchronized int waiting() {
         return waiters.size();
     }
 
-    /** What one cache may hold. */
+    /** Returns the maximum size of one cache in bytes, which is an eighth of the budget. */
     public long cacheBytesMax() {
         return limit / 8;
     }
 
-    /** Whether others need the memory: a client that holds some and makes no progress is then cut off early. */
+    /**
+     * Returns whether memory is scarce, because a charge is waiting or usage is high. Clients that hold memory without
+     * making progress are then disconnected sooner.
+     */
     public boolean isShort() {
         return contended || all.active() > admission.percent(Share.LARGE_WRITES.ceilingPercent);
     }

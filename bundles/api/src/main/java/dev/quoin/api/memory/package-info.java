@@ -1,9 +1,20 @@
 /**
- * The one budget for the memory that clients make a process hold.
+ * The process-wide budget for memory that is held on behalf of clients.
  *
- * <p>The endpoint charges requests and unread responses by itself. A handler needs this package only for what it builds or keeps
- * beyond that: it gets its request's {@link dev.quoin.api.memory.Charge} from {@code HttpResponder.memory()} or
- * {@code CallContext.memory()}.
+ * <p>The endpoint charges requests and unread responses by itself. A handler needs this package only for what it builds
+ * or keeps beyond that: it gets its request's {@link dev.quoin.api.memory.Charge} from {@code HttpResponder.memory()}
+ * or {@code CallContext.memory()}.
+ *
+ * <p>For example, an HTTP handler reserves memory before it builds a large response:
+ *
+ * <pre>{@code
+ * Charge memory = responder.memory();
+ * if (!memory.tryAdd(size)) {
+ *     refuse(request, responder, memory.refusal(size));
+ *     return;
+ * }
+ * byte[] body = new byte[size];
+ * }</pre>
  */
 @Export
 @Version("1.2.0")

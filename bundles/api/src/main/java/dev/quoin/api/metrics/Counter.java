@@ -2,7 +2,7 @@ package dev.quoin.api.metrics;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A number that only grows. Any thread. */
+/** A metric whose value only increases, such as a number of requests. It is thread-safe. */
 @ProviderType
 public interface Counter {
 

@@ -2,7 +2,7 @@ package dev.quoin.api.metrics;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A distribution. Any thread. */
+/** A metric that counts observations, such as latencies, in buckets. It is thread-safe. */
 @ProviderType
 public interface Histogram {
 

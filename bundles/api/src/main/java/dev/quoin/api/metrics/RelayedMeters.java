@@ -20,13 +20,13 @@ public final class RelayedMeters implements Meters {
     private final Map<List<String>, Relay> relays = new LinkedHashMap<>();
     private Meters target = NONE;
 
-    /** Passes everything on to these from now on. */
+    /** Forwards all existing and future meters to the given service from now on. */
     public synchronized void bind(Meters next) {
         target = next;
         relays.values().forEach(relay -> connect(relay, next));
     }
 
-    /** Passes on to these no more; nothing happens where others have taken over in the meantime. */
+    /** Stops forwarding to the given service. It does nothing if another service has been bound since. */
     public synchronized void unbind(Meters gone) {
         if (target == gone) {
             bind(NONE);

@@ -1,13 +1,19 @@
 /**
- * Counters, gauges and histograms under etcd's metric names.
+ * Counters, gauges and histograms, which the {@code metrics} bundle provides. Create each meter once, when the
+ * component starts; updating it is cheap and thread-safe.
  *
- * <p>Provided by {@code metrics}, consumed by every bundle that measures something. Meters are made
- * once, when a component is wired, and are then safe and cheap on any thread.
+ * <p>A bundle must also work without metrics. Declare an optional, dynamic, greedy reference to
+ * {@link dev.quoin.api.metrics.Meters}, and forward it to a {@link dev.quoin.api.metrics.RelayedMeters}. Tests can use
+ * {@link dev.quoin.api.metrics.Meters#NONE}.
  *
- * <p>No bundle needs metrics to work. A component holds {@link dev.quoin.api.metrics.Meters} as an optional, dynamic, greedy
- * reference, normally through {@link dev.quoin.api.metrics.RelayedMeters}, so that metrics come and go without disturbing
- * it; work that is made with {@code new} takes {@link dev.quoin.api.metrics.Meters}, and a test without interest in them
- * gives {@link dev.quoin.api.metrics.Meters#NONE}.
+ * <pre>{@code
+ * private final RelayedMeters meters = new RelayedMeters();
+ * private final Counter greetings = meters.counter("greetings_total", "The number of greetings sent.");
+ *
+ * void bindMeters(Meters service) { meters.bind(service); }
+ * void unbindMeters(Meters service) { meters.unbind(service); }
+ * void greet() { greetings.increment(); }
+ * }</pre>
  */
 @Export
 @Version("1.0.1")

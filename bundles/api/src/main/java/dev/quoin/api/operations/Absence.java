@@ -7,21 +7,21 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Absence {
 
-    /** Bundles that the member needs and that do not run, by symbolic name. */
+    /** Returns the symbolic names of the bundles that the member needs and that are not running. */
     List<String> missing();
 
-    /** Why the member is unavailable and how to restore it, for a client to read; empty if no reason is known. */
+    /** Returns why the member is unavailable and how to restore it, for a client to read; empty if no reason is known. */
     String reason();
 
-    /** Whether a bundle is being replaced just now: what is gone will be back in a moment. */
+    /** Returns whether a bundle is being replaced, in which case missing services are expected to return shortly. */
     boolean replacing();
 
-    /** The components of running bundles that failed to activate, a line each with the bundle, the component and the cause. */
+    /** Returns the components of running bundles that failed to activate, a line each with the bundle, the component and the cause. */
     default List<String> failedComponents() {
         return List.of();
     }
 
-    /** The bundles that were stopped by command and have not started since, by symbolic name. */
+    /** Returns the bundles that were stopped by command and have not started since, by symbolic name. */
     default List<String> stopped() {
         return List.of();
     }

@@ -31,16 +31,19 @@ public final class AdminSocketLink {
 
     private AdminSocketLink() {}
 
-    /** The file name that the target of a link must have, for this process and an existing data directory. */
+    /** Returns the file name that the target of a link must have, for this process and an existing data directory. */
     public static String socketName(Path dataDirectory) throws IOException {
         return ProcessHandle.current().pid() + suffix(dataDirectory);
     }
 
     /**
-     * The socket to connect to, which may be gone. Empty if there is a link that must not be followed.
+     * Returns the path at which to connect to the admin socket. The socket may no longer exist. The result is empty if
+     * the directory has a symbolic link that must not be followed.
      *
-     * <p>If the socket's path is too long to connect to, the result is a {@link SocketPath}, valid only in this process. Those of
-     * the last 64 such directories stay open.
+     * <p>If the real path is too long for a socket address, the result is the path of a {@link SocketPath}, which is
+     * valid only in this process. This class keeps such paths valid for the 64 most recently used directories.
+     *
+     * @throws IOException if the directory or the link cannot be read
      */
     public static Optional<Path> resolve(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(NAME);

@@ -1,25 +1,25 @@
 package dev.quoin.api.operations;
 
 /**
- * A bundle.
+ * The status of an installed bundle.
  *
- * @param name symbolic name
+ * @param name the bundle's symbolic name
  * @param version its version
- * @param condition how it stands
- * @param reason what it waits for, or why it does not run; empty where it runs
- * @param updated whether another jar than the distribution's is in its place
+ * @param condition whether the bundle is running
+ * @param reason what the bundle waits for, or why it is not running; empty if it is running
+ * @param updated whether the distribution's jar has been replaced with another one
  */
 public record BundleState(String name, String version, Condition condition, String reason, boolean updated) {
 
-    /** How a bundle stands. */
+    /** The conditions that an installed bundle can be in. */
     public enum Condition {
-        /** Started, and none of its components waits for another. */
+        /** The bundle is started, and none of its components is waiting for another. */
         RUNNING,
-        /** Started, but one of its components waits for what no other bundle offers just now, or has failed. */
+        /** The bundle is started, but one of its components is waiting for a missing service or has failed. */
         WAITING,
-        /** Not started. */
+        /** The bundle is not started. */
         STOPPED,
-        /** What it imports is not there. */
+        /** The bundle cannot be resolved, because something that it imports is missing. */
         UNRESOLVED
     }
 }

@@ -3,14 +3,14 @@ package dev.quoin.api.operations;
 import java.util.List;
 
 /**
- * The member of this system.
+ * The status of the member that runs in this OSGi framework.
  *
  * @param name its name
  * @param version the etcd version that it announces, empty while there is no member
- * @param dataDirectory where its data is
- * @param ready whether it serves
- * @param reason why it does not, empty where it does
- * @param figures what it says of itself, zeros while it is away
+ * @param dataDirectory the path of its data directory
+ * @param ready whether it serves clients
+ * @param reason why it does not serve clients; empty if it does
+ * @param figures the numbers from its status, which are all zero while it is unavailable
  * @param backend the active storage engine, empty while there is none
  * @param missing bundles that it needs and that do not run, by symbolic name
  */
@@ -25,10 +25,10 @@ public record MemberState(
         List<String> missing) {
 
     /**
-     * What etcd's status tells. Ids are 0 where there is none.
+     * The numbers that the member reports through the {@code Status} RPC. An ID is 0 if there is no such member.
      *
      * @param sizeOnDisk the total size in bytes, which the quota limits
-     * @param sizeInUse bytes
+     * @param sizeInUse the number of bytes that hold data in use
      */
     public record Figures(
             long memberId,
@@ -39,7 +39,7 @@ public record MemberState(
             long sizeOnDisk,
             long sizeInUse) {
 
-        /** Of a member that is away. */
+        /** The figures of a member that is unavailable, which are all zero. */
         public static final Figures NONE = new Figures(0, 0, 0, 0, 0, 0, 0);
     }
 }

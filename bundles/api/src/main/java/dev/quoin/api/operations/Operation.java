@@ -3,14 +3,14 @@ package dev.quoin.api.operations;
 import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Something under way, or ended. Any thread. */
+/** A handle to a running or finished operation, which {@link Operations} has started. It is thread-safe. */
 @ProviderType
 public interface Operation {
 
-    /** What is done, such as {@code update dev.quoin.v3}. */
+    /** Returns a description of the operation, such as {@code update dev.quoin.v3}. */
     String name();
 
-    /** Where it is. */
+    /** Returns the latest progress report, which has the outcome once the operation has ended. */
     Step step();
 
     /**
@@ -19,7 +19,7 @@ public interface Operation {
      */
     void listen(Consumer<Step> listener);
 
-    /** Tells a listener no more. */
+    /** Removes a listener that was added with {@link #listen}. */
     void forget(Consumer<Step> listener);
 
     /** Requests cancellation. Returns false if the operation has ended, or can no longer be canceled. */

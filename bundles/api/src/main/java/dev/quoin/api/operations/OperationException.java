@@ -1,6 +1,6 @@
 package dev.quoin.api.operations;
 
-/** An operation is refused, or has failed; with what to do instead. */
+/** Signals that an operation was refused or has failed. It carries the reason, and advice for the operator. */
 public final class OperationException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -8,6 +8,8 @@ public final class OperationException extends Exception {
     private final String advice;
 
     /**
+     * Creates an exception with a reason and advice for the operator.
+     *
      * @param advice a sentence that says what to do, or the empty string
      */
     public OperationException(String reason, String advice) {
@@ -15,18 +17,18 @@ public final class OperationException extends Exception {
         this.advice = advice;
     }
 
-    /** The same, with what it comes from. */
+    /** Creates an exception with a reason, advice that may be empty, and the underlying failure. */
     public OperationException(String reason, String advice, Throwable cause) {
         super(reason, cause);
         this.advice = advice;
     }
 
-    /** Why. */
+    /** Returns why the operation was refused or failed. */
     public String reason() {
         return String.valueOf(getMessage());
     }
 
-    /** What to do, or the empty string. */
+    /** Returns what the operator should do next, or the empty string if there is no advice. */
     public String advice() {
         return advice;
     }

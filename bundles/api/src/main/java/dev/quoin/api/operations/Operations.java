@@ -10,25 +10,35 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Queries and operations on the bundles of this framework. Queries may block for at most two seconds. Any thread but an
- * event loop.
+ * Inspects and manages the bundles of this OSGi framework. The methods are thread-safe. Queries may block for up to two
+ * seconds, so do not call this service on an event loop.
  *
  * <p>There is one operation at a time; it runs on a thread of its own and continues if its caller disconnects. A bundle
  * is named by its symbolic name, with or without the leading {@code dev.quoin.}.
+ *
+ * <p>A method that starts an operation throws {@link OperationException} if the operation is refused at once. A later
+ * failure is reported in the last {@link Step} of the returned {@link Operation}.
  */
 @ProviderType
 public interface Operations {
 
-    /** The member and what it lacks. */
+    /** Returns the member's status, including the bundles that it lacks. */
     MemberState member();
 
-    /** The bundles of the product by name, with libraries of others where {@code all} is true. */
+    /**
+     * Returns the status of the installed bundles.
+     *
+     * @param all whether to include third-party libraries
+     */
     List<BundleState> bundles(boolean all);
 
-    /** The features of this distribution, by name; empty in a container that has its own. */
+    /**
+     * Returns the features of this distribution. The list is empty in a container that manages features itself, such as
+     * Karaf.
+     */
     List<FeatureState> features();
 
-    /** The storage engines that are installed, by name. */
+    /** Returns the storage engines that are installed, by name. */
     List<InstalledBackend> backends();
 
     /** Starts a bundle that is stopped. */
@@ -38,46 +48,46 @@ public interface Operations {
     Operation stop(String bundle) throws OperationException;
 
     /**
-     * Puts another version in a bundle's place, in this process and for the next ones. Where the other one does not start,
-     * the former one runs again.
+     * Replaces a bundle with another version. The change persists across restarts. If the new version fails to start,
+     * the previous one is restored.
      *
-     * @param file the other version's jar; null reloads the jar that is in place
+     * @param file the jar of the new version, or null to reload the current jar
      */
     Operation update(String bundle, @Nullable Path file) throws OperationException;
 
-    /** Puts the distribution's own version back in a bundle's place. */
+    /** Restores the version of a bundle that came with the distribution. */
     Operation revert(String bundle) throws OperationException;
 
     /** Moves the member's state to another storage engine while it serves. */
     Operation switchBackend(String engine) throws OperationException;
 
-    /** Rewrites the member's state while it serves, and gives the space back that it no longer needs. */
+    /** Rewrites the member's store to reclaim unused space, while the member keeps serving. */
     Operation defragment() throws OperationException;
 
-    /** The operation under way, else the last one that ended. */
+    /** Returns the running operation, or else the one that ended last. The result is empty if there has been none. */
     Optional<Operation> latest();
 
-    /** Installs and starts new bundles, for this process and the next ones. Either all are installed or none. */
+    /** Installs and starts new bundles, either all of them or none. The change persists across restarts. */
     default Operation install(List<Path> files) throws OperationException {
         throw new OperationException("this provider cannot install bundles", "");
     }
 
-    /** Uninstalls a bundle that nothing depends on, for this process and the next ones. */
+    /** Uninstalls a bundle that nothing depends on. The change persists across restarts. */
     default Operation uninstall(String bundle) throws OperationException {
         throw new OperationException("this provider cannot uninstall bundles", "");
     }
 
-    /** One line for each bad or unknown key in the configurations. */
+    /** Returns one line for each bad or unknown key in the configurations. */
     default List<String> settingsProblems() {
         return List.of();
     }
 
-    /** A line for each component that failed to activate, with the cause, by the symbolic name of its bundle. */
+    /** Returns a line for each component that failed to activate, with the cause, by the symbolic name of its bundle. */
     default Map<String, List<String>> failedComponents() {
         return Map.of();
     }
 
-    /** The member's request filters; empty while there is no member. */
+    /** Returns the member's request filters; empty while there is no member. */
     default List<FilterState> filters() {
         return List.of();
     }

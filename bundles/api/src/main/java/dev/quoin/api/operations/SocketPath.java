@@ -30,7 +30,12 @@ public final class SocketPath implements Closeable {
         this.resource = resource;
     }
 
-    /** For the socket {@code name}, which need not exist, in an existing directory. */
+    /**
+     * Opens a usable path to a socket in an existing directory. The socket need not exist yet. The caller must close
+     * the result.
+     *
+     * @throws IOException if the path is too long and a shorter one cannot be created
+     */
     public static SocketPath open(Path directory, String name) throws IOException {
         Path socket = directory.resolve(name);
         if (fits(socket)) {
@@ -93,11 +98,12 @@ public final class SocketPath implements Closeable {
         });
     }
 
-    /** What to give to {@link java.net.UnixDomainSocketAddress#of(Path)}. */
+    /** Returns the path to pass to {@link java.net.UnixDomainSocketAddress#of(Path)}. */
     public Path path() {
         return path;
     }
 
+    /** Releases the directory handle or temporary link, if there is one. The socket itself is not deleted. */
     @Override
     public void close() throws IOException {
         resource.close();

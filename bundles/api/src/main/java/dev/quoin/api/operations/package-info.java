@@ -1,7 +1,8 @@
 /**
- * Work on the bundles of a running system: what is installed, what is stopped, started, updated and switched, and what a
- * member lacks. Provided by {@code operations}; used by its own socket, by {@code shell}, and by the edges, which tell
- * their callers what is missing.
+ * Manages a running system: inspects, starts, stops and updates its bundles, and switches its storage engine.
+ *
+ * <p>The {@code operations} bundle provides these services. The admin socket and the shell use them, and the bundles
+ * that serve clients use them to explain why the member is unavailable.
  */
 @Export
 @Version("1.0.3")

@@ -5,13 +5,16 @@ import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The Auth service of the v3 API, and the check that edges need for routes of their own. */
+/**
+ * The Auth service of the v3 API, and a check for the root role that handlers can use to protect their own routes. The
+ * methods are thread-safe and do not block.
+ */
 @ProviderType
 public interface AuthRequests {
-    /** Refuses everything: the member is not serving. */
+    /** The implementation for a member that is not serving, which refuses every request. */
     AuthRequests STOPPED = new StoppedAuth();
 
-    /** Whether authentication is enabled, as far as this member has applied the log; true while that is not known. */
+    /** Returns whether authentication is enabled, as far as this member has applied the log; true while that is not known. */
     boolean enabled();
 
     /**
@@ -26,7 +29,7 @@ public interface AuthRequests {
     void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply);
 
     /**
-     * Any other method of the service, chosen by the type of the request.
+     * Executes any RPC of the Auth service other than {@code Authenticate}. The type of the request selects the RPC.
      *
      * @param response the default instance of the method's response
      * @throws IllegalArgumentException if the request is not one of the Auth service

@@ -17,13 +17,13 @@ public record Caller(String token, String commonName) {
      */
     public static final Caller LOCAL = new Caller("", "");
 
-    /** Whether this is {@link #LOCAL} itself. */
+    /** Returns whether this is the {@link #LOCAL} instance itself. */
     @SuppressWarnings("ReferenceEquality") // an equal caller is merely anonymous
     public boolean isLocal() {
         return this == LOCAL;
     }
 
-    /** Leaves the token out. */
+    /** Returns a description in which the token is hidden. */
     @Override
     public String toString() {
         return "Caller[token=" + (token.isEmpty() ? "" : "(hidden)") + ", commonName=" + commonName + "]";

@@ -12,11 +12,14 @@ import dev.quoin.rpc.etcdserverpb.MemberUpdateRequest;
 import dev.quoin.rpc.etcdserverpb.MemberUpdateResponse;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The Cluster service of the v3 API. */
+/**
+ * The Cluster service of the v3 API. The methods are thread-safe and do not block; each passes its response or error to
+ * a {@link Reply}.
+ */
 @ProviderType
 public interface ClusterRequests {
 
-    /** The members. */
+    /** Lists the members of the cluster. */
     void list(Caller caller, MemberListRequest request, Reply<MemberListResponse> reply);
 
     /** Adds a member. */
@@ -28,6 +31,6 @@ public interface ClusterRequests {
     /** Changes a member's peer URLs. */
     void update(Caller caller, MemberUpdateRequest request, Reply<MemberUpdateResponse> reply);
 
-    /** Makes a learner a voter. */
+    /** Promotes a learner to a voting member. */
     void promote(Caller caller, MemberPromoteRequest request, Reply<MemberPromoteResponse> reply);
 }

@@ -3,7 +3,10 @@ package dev.quoin.api.server;
 import dev.quoin.api.release.Releases;
 import java.util.Optional;
 
-/** The etcd version that a member announces and whose defaults and forms it takes. Ordered. */
+/**
+ * The etcd version that a member announces, and whose defaults and formats it uses. The constants are ordered from
+ * oldest to newest.
+ */
 public enum CompatibilityLevel {
     V3_4("3.4", Releases.V3_4),
     V3_5("3.5", Releases.V3_5),
@@ -18,7 +21,7 @@ public enum CompatibilityLevel {
         this.announced = announced;
     }
 
-    /** The level of a string as {@code --compatibility-level} or a cluster version begins with, such as {@code 3.4}. */
+    /** Returns the level of a version such as {@code 3.4} or {@code 3.4.23}, or empty if no level matches it. */
     public static Optional<CompatibilityLevel> of(String version) {
         for (CompatibilityLevel level : values()) {
             if (version.equals(level.minor) || version.startsWith(level.minor + ".")) {
@@ -28,22 +31,22 @@ public enum CompatibilityLevel {
         return Optional.empty();
     }
 
-    /** Major and minor. */
+    /** Returns the major and minor version, such as {@code 3.4}. */
     public String minor() {
         return minor;
     }
 
-    /** The full version announced in {@code /version}, in peer headers and by {@code --version}. */
+    /** Returns the full version announced in {@code /version}, in peer headers and by {@code --version}. */
     public String announced() {
         return announced;
     }
 
-    /** The cluster version that a new cluster of this level takes. */
+    /** Returns the cluster version of a new cluster at this level, such as {@code 3.4.0}. */
     public String clusterVersion() {
         return minor + ".0";
     }
 
-    /** Whether this level is at least another. */
+    /** Returns whether this level is the same as the given level or newer. */
     public boolean atLeast(CompatibilityLevel other) {
         return compareTo(other) >= 0;
     }

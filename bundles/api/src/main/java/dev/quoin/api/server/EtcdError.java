@@ -22,12 +22,14 @@ public enum EtcdError {
     LEARNER_NOT_READY(
             Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member which is in sync with leader"),
     TOO_MANY_LEARNERS(Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
-    /** Up to level 3.5. */
+    /** A learner does not serve the RPC. This form is used up to compatibility level 3.5. */
     NOT_FOR_LEARNER(Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
-    /** From level 3.6 on. */
+    /** A learner does not serve the RPC. This form is used from compatibility level 3.6 on. */
     NOT_FOR_LEARNER_FROM_3_6(Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
     PEER_URLS_EXIST(Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
-    /** UNKNOWN, because etcd never gave it a code. */
+    /**
+     * A membership change would leave too few started members for a quorum. As in etcd, the code is {@code UNKNOWN}.
+     */
     NOT_ENOUGH_STARTED_MEMBERS(Code.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members"),
     REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
     TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
@@ -43,11 +45,11 @@ public enum EtcdError {
     TIMEOUT_CONNECTION_LOST(Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
     TIMEOUT_APPLIED_INDEX(
             Code.UNAVAILABLE, "etcdserver: request timed out, waiting for the applied index took too long"),
-    /** UNKNOWN, because etcd never gave it a code. */
+    /** A leadership transfer did not finish in time. As in etcd, the code is {@code UNKNOWN}. */
     TIMEOUT_LEADER_TRANSFER(Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long"),
-    /** Not etcd's words but Go's: no leader could be asked within the request's time. */
+    /** No leader could be reached before the request's deadline. The text is that of Go's context package. */
     DEADLINE_EXCEEDED(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
-    /** Up to level 3.5. */
+    /** The member or its cluster does not support the request. The code is the one that etcd uses up to 3.5. */
     NOT_CAPABLE(Code.UNAVAILABLE, "etcdserver: not capable"),
     UNHEALTHY(Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
     CORRUPT(Code.DATA_LOSS, "etcdserver: corrupt cluster"),
@@ -75,12 +77,12 @@ public enum EtcdError {
         this.text = text;
     }
 
-    /** The gRPC code. */
+    /** Returns the gRPC code. */
     public Code code() {
         return code;
     }
 
-    /** The gRPC status description. */
+    /** Returns the gRPC status description. */
     public String text() {
         return text;
     }

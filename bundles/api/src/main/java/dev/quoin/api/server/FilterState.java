@@ -1,13 +1,16 @@
 package dev.quoin.api.server;
 
 /**
- * A request filter of a member. The figures count from the member's start, across updates of the filter.
+ * The status of one request filter. The counters start with the member, and are not reset when the filter is updated.
  *
  * @param bundle the symbolic name of its bundle
  * @param name its component, or its class if it has none; empty for a filter that the member has not seen yet
  * @param required whether {@code --required-filters} names its bundle
+ * @param condition whether the filter is working
  * @param problem what is wrong and how to mend it; empty if it is {@link Condition#ACTIVE} or {@link Condition#IDLE}
- * @param nanos the time of all calls that have returned
+ * @param calls the number of calls to the filter
+ * @param refusals the number of refused requests
+ * @param nanos the total duration of all calls that have returned, in nanoseconds
  */
 public record FilterState(
         String bundle,
@@ -19,23 +22,23 @@ public record FilterState(
         long refusals,
         long nanos) {
 
-    /** What becomes of the requests that the filter is to see. */
+    /** The condition of a filter, which decides what happens to the requests that it applies to. */
     public enum Condition {
-        /** They are checked. */
+        /** The filter checks requests normally. */
         ACTIVE,
-        /** It has no rules, and sees none. */
+        /** The filter has no rules at present, and is not called. */
         IDLE,
-        /** They wait for an update to end. */
+        /** The filter is absent during a bundle update, and requests wait for the update to end. */
         UPDATING,
-        /** They wait, and the filter is required or no update is in progress. */
+        /** The filter is absent, and either it is required or no update is in progress. Requests wait for it. */
         MISSING,
-        /** Some calls do not return, and other requests are still checked. */
+        /** Some calls to the filter hang, but its remaining threads still check requests. */
         DEGRADED,
-        /** Calls that do not return have taken all threads, so all are refused. */
+        /** All of the filter's threads hang, so every request that it applies to is refused. */
         HUNG
     }
 
-    /** Whether the member is not ready because of this filter. */
+    /** Returns whether the member is not ready because of this filter. */
     public boolean failsReadiness() {
         return condition == Condition.MISSING || condition == Condition.HUNG;
     }

@@ -13,14 +13,23 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The KV service of the v3 API. */
+/**
+ * The KV service of the v3 API. The methods are thread-safe and do not block; each passes its response or error to a
+ * {@link Reply}.
+ */
 @ProviderType
 public interface KeyValueRequests {
 
-    /** Reads; linearizable unless the request says serializable. A cheap read may be answered on the caller's thread. */
+    /**
+     * Reads a key or a range of keys. The read is linearizable unless the request asks for a serializable one. A cheap
+     * read may be answered on the calling thread.
+     */
     void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply);
 
-    /** Reads in key order at one revision, in chunks. Only the last chunk has a header, a count and {@code more}. */
+    /**
+     * Reads a range in key order at one revision, as a series of chunks. Only the last chunk has a header, a count and
+     * {@code more}. The receiver must close the {@link Pieces}.
+     */
     default void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
         reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
     }
@@ -31,9 +40,12 @@ public interface KeyValueRequests {
     /** Deletes keys. */
     void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply);
 
-    /** A transaction; one without writes does not enter the log. */
+    /** Executes a transaction atomically. A read-only transaction is not written to the Raft log. */
     void txn(Caller caller, TxnRequest request, Reply<TxnResponse> reply);
 
-    /** Compacts; a physical one answers when the revisions are gone from the store. */
+    /**
+     * Discards the history before a revision. If the request sets {@code physical}, the reply comes only after the old
+     * revisions have been deleted from the store.
+     */
     void compact(Caller caller, CompactionRequest request, Reply<CompactionResponse> reply);
 }

@@ -18,32 +18,35 @@ import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The Maintenance service of the v3 API. */
+/**
+ * The Maintenance service of the v3 API. The methods are thread-safe and do not block; a request passes its response or
+ * error to a {@link Reply}.
+ */
 @ProviderType
 public interface MaintenanceRequests {
 
     /** Lists, raises or disarms alarms. */
     void alarm(Caller caller, AlarmRequest request, Reply<AlarmResponse> reply);
 
-    /** This member's own state. */
+    /** Reports this member's status, including its version, database size, leader and Raft indexes. */
     void status(Caller caller, StatusRequest request, Reply<StatusResponse> reply);
 
-    /** Rewrites the store while it serves. */
+    /** Rewrites this member's store to reclaim unused space, while the member keeps serving. */
     void defragment(Caller caller, DefragmentRequest request, Reply<DefragmentResponse> reply);
 
-    /** Hash of this member's whole database. */
+    /** Computes a hash of this member's whole database. */
     void hash(Caller caller, HashRequest request, Reply<HashResponse> reply);
 
-    /** Hash of this member's key-value history. */
+    /** Computes a hash of this member's key-value history up to the requested revision. */
     void hashKv(Caller caller, HashKVRequest request, Reply<HashKVResponse> reply);
 
     /**
-     * Pins the database for streaming. {@link Reply#done} runs on a thread that is the stream's alone and may block there;
-     * the image is closed when it returns.
+     * Provides a consistent image of the database for streaming. Here {@link Reply#done} runs on a dedicated thread and
+     * may block. The member closes the image when that method returns.
      */
     void snapshot(Caller caller, Reply<PinnedImage> reply);
 
-    /** Hands leadership over. */
+    /** Transfers leadership from this member to the voting member that the request names. */
     void moveLeader(Caller caller, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply);
 
     /** Validates, enables or cancels a downgrade of the cluster; from level 3.5 on. */
@@ -51,12 +54,15 @@ public interface MaintenanceRequests {
         reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
     }
 
-    /** The committed entries after the reader's last one, for a continuous backup. It does not wait for new entries. */
+    /**
+     * Reads the committed log entries that follow the last one that the caller has, for a continuous backup. It does
+     * not wait for new entries.
+     */
     default void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
         reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
     }
 
-    /** The storage version that a snapshot taken now records, such as {@code 3.6.0}; the empty string below 3.6. */
+    /** Returns the storage version that a snapshot taken now records, such as {@code 3.6.0}; the empty string below 3.6. */
     default String snapshotVersion() {
         return "";
     }

@@ -6,14 +6,18 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One member of a cluster. Methods may be called from any thread, also from event loops: but for {@link #handOver()} they do
- * not block, and answer {@link EtcdError#STOPPED} when the member is not serving. Requests have passed the checks of etcd's
- * gRPC edge before (the {@code check…Request} functions there): an applier relies on them.
+ * The OSGi service through which bundles send requests to the cluster member in this process.
  *
- * <p>{@link Ready} is registered while the member serves; this service is there earlier and later.
+ * <p>The methods may be called from any thread, including event loops, and do not block; the exception is
+ * {@link #handOver()}. Requests fail with {@link EtcdError#STOPPED} while the member is not serving. The caller must
+ * first validate a request as etcd's gRPC layer does, for example that its key is not empty, because the code that
+ * applies it relies on those checks.
  *
- * <p>Each bundle gets an object of its own. When the bundle releases the service, its watches end and it cannot open new ones.
- * A reply or a watcher that throws ends that call alone.
+ * <p>This service is also registered while the member starts and stops. To run only while it serves, depend on
+ * {@link Ready}.
+ *
+ * <p>Each bundle gets its own instance. When the bundle releases the service, its watches end and it cannot open new
+ * ones. An exception from a reply or a watch listener ends only the call concerned.
  */
 @ProviderType
 public interface Member {
@@ -43,7 +47,7 @@ public interface Member {
     String WAITING_FOR_LEADER = "waiting for a leader";
 
     /**
-     * Whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
+     * Returns whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
      * Before that its state may be older than what it has acknowledged, so it refuses every request.
      */
     default boolean serving() {
@@ -51,55 +55,57 @@ public interface Member {
     }
 
     /**
-     * What a starting member waits for, such as {@link #WAITING_FOR_LEADER}. The empty string if it serves, has failed or is
+     * Returns what a starting member waits for, such as {@link #WAITING_FOR_LEADER}. It is empty if the member serves, has failed or is
      * stopping: requests do not wait for it then.
      */
     default String waitingFor() {
         return "";
     }
 
-    /** A header with this member's ids, its term, and the store's revision. */
+    /** Returns a response header with the cluster ID, the member ID, the Raft term and the store's revision. */
     ResponseHeader header();
 
-    /** Whether this member knows of a leader: clients may ask to be refused while it does not. */
+    /** Returns whether this member knows of a leader. Use it to refuse the calls of clients that require a leader. */
     boolean hasLeader();
 
-    /** Keys and values. */
+    /** Returns the KV service, which reads and writes keys. */
     KeyValueRequests keyValues();
 
-    /** Leases. */
+    /** Returns the Lease service, which grants, renews and revokes leases. */
     LeaseRequests leases();
 
-    /** Watches. */
+    /** Returns the Watch service, which reports changes to keys. */
     WatchRequests watches();
 
-    /** Membership. */
+    /** Returns the Cluster service, which lists and changes the membership. */
     ClusterRequests cluster();
 
-    /** Maintenance. */
+    /** Returns the Maintenance service, for status, alarms, snapshots and defragmentation. */
     MaintenanceRequests maintenance();
 
-    /** Users, roles and tokens. */
+    /** Returns the Auth service, which manages users, roles and tokens. */
     default AuthRequests auth() {
         return AuthRequests.STOPPED;
     }
 
-    /** The user of a caller that has just been authorised or denied; empty if there is none, or authentication is disabled. */
+    /** Returns the user of a caller that has just been authorised or denied; empty if there is none, or authentication is disabled. */
     default String user(Caller caller) {
         return "";
     }
 
     /**
-     * How much longer a stream may serve a caller that has just been authorised. Only a login through an {@code Authenticator} ends its
-     * streams; for any other it is {@link Long#MAX_VALUE}.
+     * Returns the milliseconds until the login of a caller that has just been authorised expires, at which time its
+     * streams must end. The result is {@link Long#MAX_VALUE} unless the caller logged in through an
+     * {@code Authenticator}.
      */
     default long loginMillisLeft(Caller caller) {
         return Long.MAX_VALUE;
     }
 
     /**
-     * Whether the keys under {@code RequestFilter.SETTINGS_PREFIX} are root's alone: the role {@code RequestFilter.SETTINGS_ROLE}
-     * exists, as far as this member has applied the log, or the member runs without the auth bundle and so has no other users.
+     * Returns whether only root may write the keys under {@code RequestFilter.SETTINGS_PREFIX}. That is so if the role
+     * {@code RequestFilter.SETTINGS_ROLE} exists in this member's applied state, or if the member runs without the auth
+     * bundle and so has no other users.
      *
      * @throws MemberException while the member is not serving
      */
@@ -107,33 +113,38 @@ public interface Member {
         throw new MemberException(EtcdError.STOPPED);
     }
 
-    /** The request filters that are registered, expected or required, by bundle and name. */
+    /** Returns the request filters that are registered, expected or required, by bundle and name. */
     default List<FilterState> filters() {
         return List.of();
     }
 
-    /** The v2 tree. Empty while the member is not {@link #serving}. */
+    /** Returns the service for the v2 store, or empty while the member is not {@link #serving}. */
     default Optional<V2Requests> v2() {
         return Optional.empty();
     }
 
-    /** The level whose formats and defaults apply. At {@code --compatibility-level 3.3} that is 3.4. */
+    /** Returns the level whose formats and defaults apply. At {@code --compatibility-level 3.3} that is 3.4. */
     CompatibilityLevel level();
 
-    /** The etcd version that this member announces, such as {@code 3.3.15} or {@code 3.5.33}. */
+    /** Returns the etcd version that this member announces, such as {@code 3.3.15} or {@code 3.5.33}. */
     default String announcedVersion() {
         return level().announced();
     }
 
-    /** Milliseconds after which a request of one response is worth a warning ({@code --warning-unary-request-duration}). */
+    /**
+     * Returns the duration in milliseconds above which a unary request is logged as slow
+     * ({@code --warning-unary-request-duration}).
+     */
     default long warningUnaryMillis() {
         return 300;
     }
 
     /**
-     * Hands leadership over to another voter, where this member leads and one can be reached: to be called before the way to
-     * the others is closed for a while. Returns when another leads, when two election time-outs are over, or at once where
-     * there is nothing to do. Any thread that may block.
+     * Transfers leadership to another voting member, if this member is the leader and can reach one. Call it before
+     * interrupting the peer connections.
+     *
+     * <p>This method blocks until another member leads, for at most two election timeouts, so do not call it on an
+     * event loop. It returns at once if there is nothing to transfer.
      */
     default void handOver() {}
 }

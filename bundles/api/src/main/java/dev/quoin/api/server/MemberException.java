@@ -1,51 +1,61 @@
 package dev.quoin.api.server;
 
-/** A request was not answered with a result. Made often, so it carries no stack trace. */
+/**
+ * The failure of a request, with the gRPC status code and description for the client. It has no stack trace, because it
+ * is created often.
+ */
 public final class MemberException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
     private final EtcdError.Code code;
 
+    /** Creates an exception with the code and text of one of etcd's errors. */
     public MemberException(EtcdError error) {
         super(error.text(), null, false, false);
         this.code = error.code();
     }
 
-    /** An error of etcd's with more than its text: {@code detail} follows after a colon. */
+    /** Creates an exception for one of etcd's errors, with a colon and the detail appended to its text. */
     public MemberException(EtcdError error, String detail) {
         super(error.text() + ": " + detail, null, false, false);
         this.code = error.code();
     }
 
-    /** An error that etcd has no name for: it reaches clients as UNKNOWN with its raw text. */
+    /** Creates an exception that reaches the client with the code {@code UNKNOWN} and the given text. */
     public MemberException(String text) {
         super(text, null, false, false);
         this.code = EtcdError.Code.UNKNOWN;
     }
 
-    /** An error that {@link EtcdError} does not list. */
+    /** Creates an exception with any code and text, for an error that {@link EtcdError} does not list. */
     public MemberException(EtcdError.Code code, String text) {
         super(text, null, false, false);
         this.code = code;
     }
 
-    /** A refusal for lack of memory or of another resource: RESOURCE_EXHAUSTED, with a text that says what to do. */
+    /**
+     * Returns a {@code RESOURCE_EXHAUSTED} error, for lack of memory or of another resource. The text should tell the
+     * client what to do.
+     */
     public static MemberException exhausted(String text) {
         return new MemberException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + text);
     }
 
-    /** A write has been applied, and its response cannot be given: UNKNOWN, which no client takes for a refusal or repeats. */
+    /**
+     * Returns the error for a write that was applied but whose response cannot be delivered. Its code is
+     * {@code UNKNOWN}, so that clients neither treat the write as refused nor retry it.
+     */
     public static MemberException responseLost(String reason) {
         return new MemberException("etcdserver: the write was applied, but its response could not be read: " + reason);
     }
 
-    /** The gRPC code. */
+    /** Returns the gRPC code. */
     public EtcdError.Code code() {
         return code;
     }
 
-    /** The gRPC status description. */
+    /** Returns the gRPC status description. */
     public String text() {
         return String.valueOf(getMessage());
     }

@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * A member's append traffic since its start.
+ * Statistics of the Raft append messages that a member has sent and received since it started.
  *
  * @param leader the last known leader, 0 before the first election
  * @param leaderSince when this member learned of that leader
- * @param followers by member id; empty unless this member leads
+ * @param followers the statistics of each follower by member ID; empty unless this member is the leader
  */
 public record RaftStatistics(
         String name,

@@ -2,10 +2,13 @@ package dev.quoin.api.server;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Registered as a service as long as the member serves clients: it has a leader and has applied its own publication. */
+/**
+ * A service that is registered only while the member serves clients. It appears once the member has found a leader and
+ * has applied the log entry that publishes its name and client URLs.
+ */
 @ProviderType
 public interface Ready {
 
-    /** The member that is ready. */
+    /** Returns the member that is ready. */
     Member member();
 }

@@ -5,26 +5,34 @@ import dev.quoin.api.memory.MemoryBudget;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Takes the outcome of one request: exactly one call, on any thread of the member's; must not block.
- * If it throws instead of taking the response, {@link #failed} follows.
+ * A callback that receives the outcome of one request. The member calls one of {@link #done}, {@link #doneInPieces} and
+ * {@link #failed}, once. If the callback throws while it receives a response, {@link #failed} is called afterwards.
+ *
+ * <p>The call may come on any thread, including the one that is making the request, and must not block.
+ *
+ * @param <T> the type of the response
  */
 @ConsumerType
 public interface Reply<T> {
 
-    /** The answer. Responses of the v3 API come with their header whole. */
+    /** Receives the response of a successful request. A response of the v3 API has a complete header. */
     void done(T response);
 
-    /** The request was refused, or its outcome is unknown (the time-outs, {@link EtcdError#STOPPED}). */
+    /**
+     * Receives the error of a failed request. After a timeout or {@link EtcdError#STOPPED} the outcome is unknown, so a
+     * write may still take effect.
+     */
     void failed(MemberException failure);
 
-    /** The nanoseconds until the caller's deadline; {@link Long#MAX_VALUE} if it has none. Any thread. */
+    /** Returns the nanoseconds until the caller's deadline; {@link Long#MAX_VALUE} if it has none. Any thread may call it. */
     default long nanosLeft() {
         return Long.MAX_VALUE;
     }
 
     /**
-     * Asks for memory in which to build the response. Each call replaces the amount of the call before; 0 gives it back. A
-     * response that gets none is passed to {@link #doneInPieces}. Any thread, one at a time, before the outcome.
+     * Reserves the memory in which the member builds the response. Each call replaces the previous reservation, and 0
+     * releases it. If the reservation is refused, the response is passed to {@link #doneInPieces}. The member calls
+     * this method before it delivers the outcome, from any thread but never concurrently.
      *
      * @return whether the response may take this many bytes in total
      */
@@ -32,13 +40,15 @@ public interface Reply<T> {
         return bytes <= MemoryBudget.PROCESS.limit() / 4;
     }
 
-    /** Whether a response of about this size should go to {@link #doneInPieces} however much memory is free. Any thread. */
+    /** Returns whether a response of about this size should go to {@link #doneInPieces} however much memory is free. Any thread may call it. */
     default boolean prefersPieces(long bytes) {
         return false;
     }
 
     /**
-     * The answer, instead of {@link #done}, as the pieces of its protobuf encoding. The default fails it as too large.
+     * Receives a large response as consecutive pieces of its protobuf encoding, in place of {@link #done}. The receiver
+     * must close the pieces. The default implementation closes them and reports to {@link #failed} that the response is
+     * too large.
      *
      * @param bytes length of all pieces together
      */

@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What the v2 API needs of a serving member. Any thread; no method blocks. Paths are those of the tree, below {@code /1}
- * (keys) or {@code /2} (users and roles). The caller has checked v2's access control.
+ * Gives access to the v2 store of a serving member. The methods are thread-safe and do not block.
+ *
+ * <p>Paths are the store's internal ones: keys are below {@code /1}, and users and roles below {@code /2}. The caller
+ * must enforce v2 access control before it calls these methods.
  */
 @ProviderType
 public interface V2Requests {
@@ -20,45 +22,46 @@ public interface V2Requests {
     void execute(Request request, V2Reply reply);
 
     /**
-     * Waits for changes at the request's path, from the index {@code Since} on (0 for the next change).
+     * Registers a watcher for changes at the request's path, starting at the index {@code Since}, or at the next change
+     * if that is 0.
      *
      * @throws V2Exception if that index is no longer in the history
      */
     V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException;
 
-    /** The value of a key in this member's tree, or null. Not counted in the statistics. */
+    /** Returns the value of a key in this member's tree, or null. Not counted in the statistics. */
     @Nullable
     String value(String path);
 
-    /** An upper estimate of the bytes that the nodes take, on the heap or in a snapshot. */
+    /** Returns an upper estimate of the v2 store's size in bytes, on the heap or in a snapshot. */
     long treeBytes();
 
-    /** What a request would add to {@link #treeBytes()}; 0 or less if it adds nothing. */
+    /** Returns what a request would add to {@link #treeBytes()}; 0 or less if it adds nothing. */
     default long treeGrowth(Request request) {
         return request.getValBytes().size();
     }
 
-    /** The operation counts, as the JSON of {@code /v2/stats/store}. */
+    /** Returns the operation counts, as the JSON of {@code /v2/stats/store}. */
     byte[] storeStatistics();
 
-    /** This member's Raft traffic. */
+    /** Returns this member's Raft traffic. */
     RaftStatistics raftStatistics();
 
-    /** The cluster's id. */
+    /** Returns the cluster's id. */
     long clusterId();
 
-    /** The current term. */
+    /** Returns the current term. */
     long raftTerm();
 
-    /** The commit index. */
+    /** Returns the commit index. */
     long raftIndex();
 
-    /** The leader's id, 0 during an election. */
+    /** Returns the leader's id, 0 during an election. */
     long leader();
 
-    /** The members, as this member has applied them. */
+    /** Returns the cluster's members as of the last log entry that this member has applied. */
     List<Member> members();
 
-    /** Whether a member with this id was removed from the cluster. */
+    /** Returns whether a member with this id was removed from the cluster. */
     boolean removed(long memberId);
 }

@@ -10,18 +10,19 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface WatchRequests {
 
     /**
-     * Opens a stream of watchers.
+     * Opens a stream on which watchers can be created. The caller must close it.
      *
-     * @param stopped run once when the member stops serving: the stream is dead then
-     * @throws MemberException with {@link EtcdError#STOPPED} where the member is not serving
+     * @param stopped is run once when the member stops serving, after which the stream delivers nothing
+     * @throws MemberException with {@link EtcdError#STOPPED} if the member is not serving
      */
     WatchStream open(WatchListener listener, Runnable stopped) throws MemberException;
 
-    /** Whether the caller may watch what the request asks for; to be called before each watcher is made. */
+    /** Returns whether the caller may watch the requested keys. Check each watcher before creating it. */
     boolean mayWatch(Caller caller, WatchCreateRequest request);
 
     /**
-     * The same with the reason for a refusal, and with time to learn of a token that another member has just issued.
+     * Checks asynchronously whether the caller may watch the requested keys. Unlike {@link #mayWatch}, it reports the
+     * reason for a refusal, and can wait for a token that another member has just issued.
      *
      * @param reply takes the request if it is permitted; usually on the calling thread
      */
@@ -34,17 +35,17 @@ public interface WatchRequests {
     }
 
     /**
-     * The same for a watcher that is counted against its user's limit until it ends. If it is permitted, the caller's
-     * next step on the stream must be to create it, or to close the stream.
+     * Checks a watcher as {@link #authorize} does, and counts it against its user's limit until it ends. If the watcher
+     * is permitted, the next action on the stream must be to create it or to close the stream.
      *
-     * @param stream from {@link #open}
+     * @param stream the stream, returned by {@link #open}, on which the watcher will be created
      */
     default void authorizeCounted(
             Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
         authorize(caller, request, reply);
     }
 
-    /** How many counted watchers a user has on this member; 0 while it is not serving. */
+    /** Returns how many counted watchers a user has on this member; 0 while it is not serving. */
     default int countOf(String user) {
         return 0;
     }

@@ -3,15 +3,18 @@ package dev.quoin.api.settings;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Checks the configurations that users write, and passes the accepted ones on. Any thread; does not block. */
+/**
+ * Reports errors in the configurations that users write. The provider validates each configuration and publishes the
+ * accepted ones for components to read. This service is thread-safe and does not block.
+ */
 @ProviderType
 public interface SettingsCheck {
     /**
-     * Appended to a PID, names its last accepted configuration. Components read that one: its numbers are {@code Long}s,
-     * durations in milliseconds, and its lists are arrays.
+     * The suffix that turns a configuration's PID into the PID of its last accepted version, which components read. In
+     * that version numbers are {@code Long} values, durations are in milliseconds, and lists are arrays.
      */
     String EFFECTIVE = ".effective";
 
-    /** One line for each bad or unknown key, with its PID; empty if there is none. */
+    /** Returns a message for each invalid or unknown configuration key, including its PID. */
     List<String> problems();
 }

@@ -2,7 +2,7 @@ package dev.quoin.exam;
 
 import java.util.Locale;
 
-/** Where a test runs. */
+/** The OSGi container in which a test runs Quoin. */
 public enum ContainerType {
     /** Apache Felix, in the test's JVM. */
     FELIX,

@@ -37,7 +37,11 @@ public final class Distribution {
         this.featureFiles = featureFiles;
     }
 
-    /** Reads {@code features/*.xml} below {@code home}. */
+    /**
+     * Reads the feature files, {@code features/*.xml}, of the distribution in a directory.
+     *
+     * @throws IllegalArgumentException if they cannot be read
+     */
     public static Distribution at(Path home) {
         Path absolute = home.toAbsolutePath().normalize();
         try (Stream<Path> files = Files.list(absolute.resolve("features"))) {
@@ -62,7 +66,11 @@ public final class Distribution {
         children(root, "feature").forEach(feature -> known.put(feature.getAttribute("name"), feature));
     }
 
-    /** The bundles of these features and of all that they need, each once, by start level. */
+    /**
+     * Returns the bundles of the given features and their dependencies, without duplicates and sorted by start level.
+     *
+     * @throws IllegalArgumentException if a feature is unknown
+     */
     public List<Jar> bundles(List<String> features) {
         Map<Path, Jar> jars = new LinkedHashMap<>();
         for (Element feature : expand(features)) {
@@ -77,7 +85,11 @@ public final class Distribution {
                 .toList();
     }
 
-    /** The names of these features and of all that they need, without the prefix {@code quoin-}. */
+    /**
+     * Returns the names of the given features and their dependencies, without the prefix {@code quoin-}.
+     *
+     * @throws IllegalArgumentException if a feature is unknown
+     */
     public Set<String> needed(List<String> features) {
         return shortNames(expand(features).stream().map(feature -> feature.getAttribute("name")));
     }

@@ -44,12 +44,16 @@ public final class QuoinContainer implements TestContainer, AutoCloseable {
         this.probed = probed;
     }
 
-    /** Where the member serves clients. */
+    /** Returns the URL at which the member serves clients. */
     public URI clientUrl() {
         return quoin.clientUrl();
     }
 
-    /** The system bundle's context. Felix and Equinox only. */
+    /**
+     * Returns the context of the system bundle in Felix or Equinox.
+     *
+     * @throws IllegalStateException if the container is not running, or is Karaf, which runs in another process
+     */
     public BundleContext bundleContext() {
         if (isKaraf()) {
             throw new IllegalStateException("Karaf runs in another process; use Pax Exam's runner to test inside it");
@@ -57,11 +61,19 @@ public final class QuoinContainer implements TestContainer, AutoCloseable {
         return NativeLaunch.context(running());
     }
 
-    /** Replaces a configuration; the container applies it asynchronously. Felix and Equinox only. */
+    /**
+     * Replaces the configuration with the given PID. The container applies the change asynchronously.
+     *
+     * @throws IllegalStateException if the container is not running, or is Karaf
+     */
     public void configure(String pid, Map<String, ?> settings) {
         NativeLaunch.configure(bundleContext(), pid, settings);
     }
 
+    /**
+     * Starts the container unless it is running. If it runs a member, this method blocks until the member is ready, by
+     * default for at most 90 seconds. A container that fails to start is closed.
+     */
     @Override
     public QuoinContainer start() {
         if (running != null) {
@@ -142,6 +154,7 @@ public final class QuoinContainer implements TestContainer, AutoCloseable {
         return this;
     }
 
+    /** Stops the container and deletes its files, including the member's data. */
     @Override
     public void close() {
         try {
@@ -186,7 +199,7 @@ public final class QuoinContainer implements TestContainer, AutoCloseable {
         running().call(address);
     }
 
-    /** Pax Exam names a test after its container. */
+    /** Returns a description of the container, which Pax Exam uses in the names of tests. */
     @Override
     public String toString() {
         return "Quoin in " + (isKaraf() ? ContainerType.KARAF : quoin.containerType());

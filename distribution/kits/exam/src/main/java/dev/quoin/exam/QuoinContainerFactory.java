@@ -16,7 +16,7 @@ import org.ops4j.pax.exam.nat.internal.NativeTestContainerFactory;
  */
 public final class QuoinContainerFactory implements TestContainerFactory {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the factory. Pax Exam calls this constructor through {@link java.util.ServiceLoader}. */
     public QuoinContainerFactory() {}
 
     @Override

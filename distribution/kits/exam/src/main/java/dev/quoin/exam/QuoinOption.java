@@ -41,7 +41,10 @@ public final class QuoinOption implements Option {
 
     private QuoinOption() {}
 
-    /** All features of Quoin, in Felix. */
+    /**
+     * Creates an option that installs the distribution's default features. The container is Felix unless another is
+     * chosen.
+     */
     public static QuoinOption quoin() {
         return new QuoinOption();
     }
@@ -85,13 +88,15 @@ public final class QuoinOption implements Option {
         return this;
     }
 
-    /** Where the member will serve clients. */
+    /** Returns the URL at which the member will serve clients once the container has started. */
     public URI clientUrl() {
         return clientUrl;
     }
 
     /**
      * Starts the container without Pax Exam's runner, for tests that stay outside it, such as JUnit 5's.
+     *
+     * <p>This method blocks as {@link QuoinContainer#start()} does. The caller must close the container.
      *
      * @param more further options, for example {@code mavenBundle(...)}
      */

@@ -9,11 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Members in this JVM, on ports of their own. {@link #close} leaves nothing of it: no thread, no file, no open port. Any
- * thread.
+ * A test cluster whose members run in this JVM, each on its own ports. It is thread-safe.
+ *
+ * <p>Close a cluster that you have started, to release its threads, files and ports. A cluster from the {@link Quoin}
+ * annotation is closed automatically.
  */
 public final class Cluster implements AutoCloseable {
-    /** As many as etcd recommends at most. */
+    /** The maximum number of members, which is the largest cluster size that etcd recommends. */
     public static final int MEMBERS_MAX = 7;
 
     private static final long LEADER_SECONDS_MAX = 30;
@@ -30,30 +32,34 @@ public final class Cluster implements AutoCloseable {
         this.members = List.copyOf(members);
     }
 
-    /** A cluster to be described further, and then started. */
+    /**
+     * Returns a builder for a cluster with the given number of members.
+     *
+     * @throws IllegalArgumentException if the number is not between 1 and {@link #MEMBERS_MAX}
+     */
     public static ClusterBuilder of(int members) {
         return new ClusterBuilder(members);
     }
 
-    /** The members, running or not, in the order of their names. */
+    /** Returns the members, running or not, in the order of their names. */
     public List<Member> members() {
         return members;
     }
 
-    /** One member, counted from 0. */
+    /** Returns the member at a zero-based index of {@link #members()}. */
     public Member member(int index) {
         return members.get(index);
     }
 
-    /** The client URLs of all members. */
+    /** Returns the client URLs of all members. */
     public List<URI> endpoints() {
         return members.stream().map(Member::clientUrl).toList();
     }
 
     /**
-     * The member that leads. Waits while there is none.
+     * Returns the leader, blocking until there is one.
      *
-     * @throws ClusterException if there is none for 30 s
+     * @throws ClusterException if there is no leader within 30 seconds
      */
     public Member leader() {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS_MAX);
@@ -68,7 +74,7 @@ public final class Cluster implements AutoCloseable {
         throw new ClusterException("no leader among " + members, new IllegalStateException());
     }
 
-    /** Members that run and do not lead. */
+    /** Returns the running members other than the leader. It blocks and fails as {@link #leader} does. */
     public List<Member> followers() {
         Member leader = leader();
         return members.stream()
@@ -76,7 +82,11 @@ public final class Cluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Starts all members that do not run, at once, and waits until they serve. */
+    /**
+     * Starts all stopped members in parallel, and blocks until they serve clients.
+     *
+     * @throws ClusterException if a member fails to start
+     */
     public void startAll() {
         all("start", member -> () -> {
             member.launch();
@@ -84,7 +94,11 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
-    /** Stops all members that run, at once. */
+    /**
+     * Stops all running members in parallel, and blocks until they have stopped.
+     *
+     * @throws ClusterException if a member fails to stop
+     */
     public void stopAll() {
         all("stop", member -> () -> {
             member.end();
@@ -125,7 +139,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Stops all members and removes all that they left. */
+    /** Stops all members and deletes their data and logs, blocking until that is done. Further calls do nothing. */
     @Override
     public void close() {
         synchronized (this) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a cluster is to be like. Not for several threads at once. */
+/** Configures and starts a test cluster. Obtain a builder from {@link Cluster#of}. It is not thread-safe. */
 public final class ClusterBuilder {
     private static final int ATTEMPTS_MAX = 3;
     private static final String PORT_TAKEN = "address already in use";
@@ -42,9 +42,10 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Adds flags of etcd's or Quoin's for every member, as {@code --name=value}.
+     * Adds etcd or Quoin flags for every member, in the form {@code --name=value}.
      *
-     * @throws IllegalArgumentException for a flag of addresses, names or directories, which are chosen here
+     * @throws IllegalArgumentException if an argument is not a flag, or sets an address, name or directory that the
+     *     test kit chooses itself
      */
     public ClusterBuilder flags(String... more) {
         for (String flag : more) {
@@ -57,7 +58,7 @@ public final class ClusterBuilder {
         return this;
     }
 
-    /** How members speak; in the clear where this is not called. */
+    /** Sets up TLS for client and peer connections. The default is no TLS. */
     public ClusterBuilder tls(Tls choice) {
         tls = choice;
         return this;
@@ -82,7 +83,10 @@ public final class ClusterBuilder {
         return this;
     }
 
-    /** Adds features to install. Without a call: all engines and APIs, the cluster protocol, auth and the client. */
+    /**
+     * Adds features to install in place of the defaults, which are all storage engines and APIs, the cluster protocol,
+     * auth and the client.
+     */
     public ClusterBuilder features(String... names) {
         features.addAll(List.of(names));
         return this;
@@ -97,9 +101,9 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Starts the cluster and waits until every member serves.
+     * Starts the cluster, and blocks until every member serves clients. The caller must close the cluster.
      *
-     * @throws ClusterException where one does not, with its reason
+     * @throws ClusterException with the reason, if a member fails to start
      */
     public Cluster start() {
         for (int attempt = 1; ; attempt++) {

@@ -1,6 +1,9 @@
 package dev.quoin.junit;
 
-/** A member did not do what it was asked to: the message says which and why, and where its log tells more, ends with that. */
+/**
+ * Signals that an action on a test cluster has failed. The message gives the member and the reason, and may end with an
+ * excerpt of the member's log.
+ */
 public final class ClusterException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -8,8 +8,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a {@link Cluster}: a framework of its own in this JVM, with addresses and a directory that it keeps while it is
- * stopped and started. Any thread; each method returns when it is done, and fails with a {@link ClusterException}.
+ * One member of a {@link Cluster}, which runs in its own OSGi framework in this JVM. It keeps its addresses and data
+ * across restarts.
+ *
+ * <p>The methods are thread-safe. Each action blocks until it is complete, and throws {@link ClusterException} if it
+ * fails.
  */
 public final class Member {
     private final MemberPlace place;
@@ -23,52 +26,60 @@ public final class Member {
         this.installation = installation;
     }
 
-    /** Its name in the cluster. */
+    /** Returns the member's name in the cluster, such as {@code m0}. */
     public String name() {
         return place.name();
     }
 
-    /** Where it serves clients: gRPC and HTTP. */
+    /** Returns the URL at which the member serves gRPC and HTTP clients. */
     public URI clientUrl() {
         return place.clientUrl();
     }
 
-    /** Where it listens for the other members. */
+    /** Returns the URL at which the member listens for other members. */
     public URI peerUrl() {
         return place.peerUrl();
     }
 
-    /** Where it serves {@code /metrics} and {@code /health}, always in the clear. */
+    /** Returns the URL at which the member serves {@code /metrics} and {@code /health}, always without TLS. */
     public URI metricsUrl() {
         return place.metricsUrl();
     }
 
-    /** Its data directory. After a {@link #kill} it is another one. */
+    /** Returns the member's current data directory. The path changes with each {@link #kill}. */
     public Path dataDirectory() {
         return place.data();
     }
 
-    /** Its log. It goes with the cluster. */
+    /** Returns the member's log file, which is deleted when the cluster is closed. */
     public Path log() {
         return place.log();
     }
 
-    /** The certificate that it made for its clients, to be trusted by them; with {@link Tls#auto()} only. PEM. */
+    /**
+     * Returns the PEM file with the member's generated certificate, which clients must trust. It exists only with
+     * {@link Tls#auto()}.
+     */
     public Path certificate() {
         return place.data().resolve("fixtures").resolve("client").resolve("cert.pem");
     }
 
-    /** Whether it was started and neither stopped nor killed since. */
+    /** Returns whether the member has been started, and has not been stopped or killed since. */
     public boolean isRunning() {
         return run != null;
     }
 
-    /** Whether it takes itself for the leader; one that was just cut off does so for a while. */
+    /**
+     * Returns whether the member believes that it is the leader. An isolated leader still believes so for a short time.
+     */
     public boolean isLeader() {
         return isRunning() && Metric.read(metricsUrl(), "etcd_server_is_leader") == 1;
     }
 
-    /** Starts it and waits until it serves, for which a majority of the members must run. A start heals. */
+    /**
+     * Starts a stopped member and waits until it serves clients, which requires a running majority. The member starts
+     * without any earlier isolation or delay. Nothing happens if it is already running.
+     */
     public void start() {
         apart("start", () -> {
             launch();
@@ -76,7 +87,7 @@ public final class Member {
         });
     }
 
-    /** Stops it in an orderly way: it hands leadership over and closes its store. */
+    /** Stops the member gracefully: it transfers its leadership and closes its store. */
     public void stop() {
         apart("stop", () -> {
             end();
@@ -85,8 +96,8 @@ public final class Member {
     }
 
     /**
-     * Ends it as SIGKILL would. The other members and the clients hear nothing more of it, nothing is handed over, and it
-     * will start again from what its files held at that moment: all that it acknowledged.
+     * Simulates a crash by SIGKILL. The member drops its connections without transferring leadership. Its next start
+     * recovers from its files as they were at that moment, which hold every write that it acknowledged.
      */
     public void kill() {
         apart("kill", () -> {
@@ -95,7 +106,7 @@ public final class Member {
         });
     }
 
-    /** Stops it if it runs, and starts it. */
+    /** Stops the member gracefully if it is running, and then starts it. */
     public void restart() {
         apart("restart", () -> {
             end();
@@ -105,8 +116,8 @@ public final class Member {
     }
 
     /**
-     * Cuts it off from the other members, both ways: connections are closed, and new ones fail. Clients still reach it.
-     * Until {@link #heal} or a start.
+     * Partitions the member from the other members, in both directions, until {@link #heal} or a restart. Existing peer
+     * connections are closed, and new ones fail. Clients can still reach the member.
      */
     public void isolate() {
         apart("isolate", () -> {
@@ -133,7 +144,7 @@ public final class Member {
         });
     }
 
-    /** Ends what {@link #isolate} and {@link #delay} began. */
+    /** Removes this member's network faults, as set by {@link #isolate} and {@link #delay}. */
     public void heal() {
         apart("heal", () -> {
             running().heal();
@@ -142,7 +153,10 @@ public final class Member {
         });
     }
 
-    /** Has it go over to another storage backend ({@code xodus}, {@code mvstore}, {@code memory}) while it serves. */
+    /**
+     * Moves the member's data to another storage engine, such as {@code xodus}, {@code mvstore} or {@code memory},
+     * while it keeps serving.
+     */
     public void switchBackend(String backend) {
         apart("switch", () -> {
             running().switchBackend(backend);
@@ -151,10 +165,10 @@ public final class Member {
     }
 
     /**
-     * A service in its framework.
+     * Looks up an OSGi service in the member's framework, and returns empty if none matches.
      *
-     * @param type an interface of the JDK's: classes of the framework are not the test's
-     * @param filter in OSGi's syntax; empty for any service of the type
+     * @param type the service interface, which must be a JDK type because the test does not share the bundles' classes
+     * @param filter an OSGi filter expression, or the empty string for any service of the type
      */
     public <T> Optional<T> service(Class<T> type, String filter) {
         return apart("service", () -> Optional.ofNullable(type.cast(running().service(type.getName(), filter))));

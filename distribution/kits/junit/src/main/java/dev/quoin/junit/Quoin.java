@@ -9,9 +9,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a test class a cluster of its own, and each test of it parameters of the types {@link Cluster} and {@link Member}
- * (the first one). The cluster serves before the first test begins and is closed after the last one. On a method, the cluster
- * is that test's alone.
+ * Starts a cluster before the first test of a JUnit 5 class, and closes it after the last. Tests can declare a
+ * {@link Cluster} parameter, or a {@link Member} parameter to get the first member. On a test method, the annotation
+ * starts a cluster for that test alone.
  *
  * <p>Classes may run in parallel; the tests of one class share its cluster.
  */
@@ -25,10 +25,16 @@ public @interface Quoin {
     /** How many members the cluster has, 1 to {@value Cluster#MEMBERS_MAX}. */
     int members() default 1;
 
-    /** etcd's flags for every member, {@code --name=value}. Those of addresses, names and directories are not taken. */
+    /**
+     * The flags for every member, in the form {@code --name=value}. Flags for addresses, names and directories are
+     * rejected, because the test kit sets them.
+     */
     String[] flags() default {};
 
-    /** Whether clients and members speak TLS, with certificates that the members make; see {@link Member#certificate()}. */
+    /**
+     * Whether client and peer connections use TLS with certificates that the members generate. See
+     * {@link Member#certificate()}.
+     */
     boolean autoTls() default false;
 
     /** If not empty, authentication is enabled, with the user {@code root} and this password. */

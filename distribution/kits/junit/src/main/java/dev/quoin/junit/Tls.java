@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How the members of a cluster speak, to clients and to each other. */
+/** The TLS settings of a test cluster's client and peer connections, for {@link ClusterBuilder#tls}. */
 public final class Tls {
     private final List<String> flags;
     private final boolean on;
@@ -14,23 +14,27 @@ public final class Tls {
         this.flags = flags;
     }
 
-    /** In the clear. */
+    /** Returns settings that disable TLS. */
     public static Tls off() {
         return new Tls(false, List.of());
     }
 
-    /** With certificates that each member makes for itself; a client finds them at {@link Member#certificate()}. */
+    /**
+     * Returns settings with which each member generates its own certificates. Clients must trust
+     * {@link Member#certificate()}.
+     */
     public static Tls auto() {
         return new Tls(true, List.of("--auto-tls", "--peer-auto-tls"));
     }
 
     /**
-     * With one certificate for all members, to clients and to each other.
+     * Returns settings with which all members use one certificate, for both client and peer connections.
      *
-     * @param certificate PEM; good for {@code 127.0.0.1}, for servers and for clients
-     * @param key PEM, its key
-     * @param authority PEM, whose certificates the members trust
-     * @param demandOfClients whether clients must show a certificate; members always must
+     * @param certificate a PEM certificate that is valid for {@code 127.0.0.1}, for both server and client
+     *     authentication
+     * @param key the PEM file with the certificate's private key
+     * @param authority the PEM certificate of the authority that the members trust
+     * @param demandOfClients whether clients must present a certificate; peers always must
      */
     public static Tls files(Path certificate, Path key, Path authority, boolean demandOfClients) {
         List<String> flags = new ArrayList<>(List.of(

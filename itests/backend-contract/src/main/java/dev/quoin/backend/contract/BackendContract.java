@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What every engine must do. An engine's test extends it. */
+/** Tests the behaviour that every storage engine must have. Extend this class and implement {@link #factory}. */
 @Timeout(60)
 public abstract class BackendContract {
 
@@ -33,12 +33,16 @@ public abstract class BackendContract {
 
     private static final int READ_BY_MANY = 5_000;
 
+    /** The temporary directory of the current test, which JUnit deletes afterwards. */
     @TempDir
     protected Path root;
 
+    /** The directory in which the backend under test is opened. */
     protected Path directory;
+    /** The backend under test, which this class opens before each test and closes after it. */
     protected Backend backend;
 
+    /** Returns the factory of the engine under test. It is called several times in each test. */
     protected abstract BackendFactory factory();
 
     @BeforeEach
@@ -52,6 +56,7 @@ public abstract class BackendContract {
         backend.close();
     }
 
+    /** Closes the backend under test, and opens it again in the same directory. */
     protected final void reopen() throws BackendException {
         backend.close();
         backend = factory().open(directory);
@@ -97,6 +102,7 @@ public abstract class BackendContract {
         }
     }
 
+    /** Encodes a revision as the 17-byte key that etcd stores it under. */
     protected static byte[] revision(long main, long sub) {
         return ByteBuffer.allocate(17)
                 .putLong(main)
@@ -105,6 +111,7 @@ public abstract class BackendContract {
                 .array();
     }
 
+    /** Returns an array of the given length, filled with random bytes. */
     protected static byte[] bytes(Random random, int length) {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);

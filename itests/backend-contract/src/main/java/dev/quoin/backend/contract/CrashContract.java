@@ -13,16 +13,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a store on a durable engine must survive. An engine's test extends it. */
+/**
+ * Tests that a durable storage engine keeps its committed data when the writing process is killed. Extend this class
+ * and implement {@link #factory}.
+ */
 @Timeout(120)
 public abstract class CrashContract {
 
     private static final int KILLS = System.getProperty("full", "no").equals("no") ? 1 : 3;
 
+    /** The temporary directory of the current test, which JUnit deletes afterwards. */
     @TempDir
     protected Path root;
 
-    /** A factory with a public constructor without arguments. */
+    /**
+     * Returns the factory of the engine under test. Its class needs a public no-argument constructor, because a child
+     * process instantiates it.
+     */
     protected abstract BackendFactory factory();
 
     @Test

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Under steady rewriting with compaction, an engine's files stay below twice the size in use plus 64 MiB, without a
- * defragmentation. The test of a durable engine that reclaims space by itself extends it.
+ * Tests that an engine's files stay below twice the size in use plus 64 MiB while keys are rewritten and compacted,
+ * without defragmentation. Extend this class for a durable engine that reclaims space automatically.
  */
 @Timeout(600)
 public abstract class DiskUsageContract {
@@ -36,6 +36,7 @@ public abstract class DiskUsageContract {
     /** As etcd's {@code --compaction-batch-limit}. */
     private static final int DELETES_PER_TXN = 1_000;
 
+    /** The temporary directory of the current test, which JUnit deletes afterwards. */
     @TempDir
     protected Path root;
 
@@ -45,9 +46,13 @@ public abstract class DiskUsageContract {
     private int valueBytes;
     private long lastRevision;
 
+    /** Returns the factory of the engine under test. */
     protected abstract BackendFactory factory();
 
-    /** The multiple of the size in use that the engine documents for values of 1.5 MB that are rewritten at full speed. */
+    /**
+     * Returns the permitted ratio of file size to size in use while 1.5 MB values are rewritten at full speed. Override
+     * it if the engine documents a higher ratio for that load.
+     */
     protected double factorWithLargeValues() {
         return FACTOR;
     }

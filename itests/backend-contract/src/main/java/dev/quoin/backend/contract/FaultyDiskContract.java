@@ -14,10 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that is full, and one that cannot sync, under a durable engine. An engine's test extends it. */
+/**
+ * Tests how a durable storage engine handles a full disk and failing syncs. Extend this class and implement
+ * {@link #open}.
+ */
 @Timeout(60)
 public abstract class FaultyDiskContract {
 
+    /** The temporary directory of the current test, which JUnit deletes afterwards. */
     @TempDir
     protected Path root;
 

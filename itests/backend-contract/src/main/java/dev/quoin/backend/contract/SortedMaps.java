@@ -13,28 +13,35 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What an engine should hold, kept in the dumbest way. */
+/** A reference model of an engine's expected contents, with one sorted map for each bucket. It is not thread-safe. */
 public final class SortedMaps {
 
     private final Map<Bucket, NavigableMap<byte[], byte[]>> maps = new EnumMap<>(Bucket.class);
 
+    /** Creates a model in which all buckets are empty. */
     public SortedMaps() {
         for (Bucket bucket : Bucket.values()) {
             maps.put(bucket, new TreeMap<>(Arrays::compareUnsigned));
         }
     }
 
+    /** Returns a copy with its own maps, which share the key and value arrays with this model. */
     public SortedMaps copy() {
         SortedMaps copy = new SortedMaps();
         maps.forEach((bucket, pairs) -> copy.of(bucket).putAll(pairs));
         return copy;
     }
 
+    /** Returns the mutable map of a bucket, ordered by unsigned key bytes. Changing it changes the model. */
     public NavigableMap<byte[], byte[]> of(Bucket bucket) {
         return Objects.requireNonNull(maps.get(bucket));
     }
 
-    /** Compares everything. */
+    /**
+     * Asserts that a snapshot has exactly the contents of this model.
+     *
+     * @param context text to include in the message of a failed assertion
+     */
     public void assertSameAs(BackendSnapshot snapshot, String context) throws BackendException {
         for (Bucket bucket : Bucket.values()) {
             assertSameRange(snapshot, bucket, new byte[0], null, context);
@@ -60,7 +67,13 @@ public final class SortedMaps {
         }
     }
 
-    /** Compares a range. */
+    /**
+     * Asserts that scanning a range of the snapshot returns the same entries as this model has.
+     *
+     * @param from the start of the range, inclusive
+     * @param to the end of the range, exclusive, or null for no upper bound
+     * @param context text to include in the message of a failed assertion
+     */
     public void assertSameRange(
             BackendSnapshot snapshot, Bucket bucket, byte[] from, byte @Nullable [] to, String context)
             throws BackendException {

@@ -16,7 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/** A member's store on an engine under test, with a history of which every state can be recognized. */
+/**
+ * Writes a deterministic sequence of numbered transactions to a store, so that a test can verify the store's contents
+ * after any one of them.
+ */
 public final class StoreFixture {
 
     private static final byte[] INDEX = "consistent_index".getBytes(StandardCharsets.UTF_8);
@@ -29,9 +32,9 @@ public final class StoreFixture {
     private StoreFixture() {}
 
     /**
-     * Opens a store.
+     * Opens a member's store on the given engine. The caller must close it.
      *
-     * @param operationsMax operations in a batch
+     * @param operationsMax the number of operations at which a batch is committed
      */
     public static StateStore open(BackendFactory factory, Path snapDirectory, int operationsMax)
             throws BackendException {
@@ -49,7 +52,7 @@ public final class StoreFixture {
         return value;
     }
 
-    /** The {@code n}-th transaction, from 1 on. */
+    /** Writes transaction number {@code n} of the sequence, which starts at 1. */
     public static void write(StateStore store, long n) throws BackendException {
         StoreTxn txn = store.begin();
         txn.append(Bucket.KEY, revision(n), value(n));
@@ -60,7 +63,7 @@ public final class StoreFixture {
         txn.end();
     }
 
-    /** Number of the last transaction that the store says it holds. */
+    /** Returns the number of the last transaction that the store has recorded, or 0 if there is none. */
     public static long last(StateStore store) throws BackendException {
         byte[] index = store.get(Bucket.META, INDEX);
         return index == null ? 0 : ByteBuffer.wrap(index).getLong();
