@@ -14,6 +14,13 @@
   <description>Installs and updates bundles and switches backends while a member runs</description>
 
   <dependencies>
+    <!-- Only for the package that bnd.bnd embeds. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>settings</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>

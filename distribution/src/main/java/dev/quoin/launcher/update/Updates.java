@@ -2,14 +2,12 @@ package dev.quoin.launcher.update;
 
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.settings.update.UpdateNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,12 +21,10 @@ import org.osgi.framework.BundleException;
  * Installs bundles, preferring the jars in the member's directory of updates, which the bundle {@code operations} writes. The
  * bundle's location remains the original jar, so that the update can be reverted.
  *
- * <p>The update of the distribution's {@code NAME.jar} is {@code NAME.replaces-<SHA-256 of that jar>.jar}, so it applies to no
- * other build. An update that does not apply stays where it is, for a return to the build that it was made on.
+ * <p>An update's {@linkplain UpdateNames name} ties it to one build of the distribution's jar.
+ * An update that does not apply stays where it is, for a return to the build that it was made on.
  */
 public final class Updates {
-    private static final String REPLACES = ".replaces-";
-
     private final Set<Path> unused = new TreeSet<>();
     private final Consumer<String> warnings;
     private final List<Bundle> installed = new ArrayList<>();
@@ -54,9 +50,9 @@ public final class Updates {
         if (!Files.isReadable(jar)) {
             throw new Refusal(Form.FATAL, "bundle of a chosen feature is missing: " + jar);
         }
-        String prefix = String.valueOf(jar.getFileName()).replaceFirst("\\.jar$", "") + REPLACES;
+        String prefix = UpdateNames.prefix(jar);
         boolean candidates = unused.stream().anyMatch(file -> name(file).startsWith(prefix));
-        return install(context, jar, location, candidates ? take(prefix + sha256(jar) + ".jar") : null);
+        return install(context, jar, location, candidates ? take(updateName(jar)) : null);
     }
 
     /** Installs a jar that was added by command. It does not change with the distribution, so its update has the same name. */
@@ -67,7 +63,7 @@ public final class Updates {
     /** Reports the updates that replace none of the jars installed so far. */
     public void warnOfUnused() {
         for (Path update : unused) {
-            String reason = name(update).contains(REPLACES)
+            String reason = UpdateNames.recordsOriginal(name(update))
                     ? "the jar that it replaced has changed, or is not among the chosen features"
                     : "it does not record the jar that it replaced";
             warnings.accept("the bundle update " + update + " is set aside: " + reason
@@ -107,10 +103,10 @@ public final class Updates {
         return String.valueOf(file.getFileName());
     }
 
-    private static String sha256(Path jar) throws Refusal {
+    private static String updateName(Path jar) throws Refusal {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar)));
-        } catch (IOException | NoSuchAlgorithmException e) {
+            return UpdateNames.of(jar);
+        } catch (IOException e) {
             throw new Refusal(Form.FATAL, "cannot read " + jar + ": " + e);
         }
     }

@@ -1,14 +1,12 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.settings.update.UpdateNames;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,19 +14,18 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
 /**
- * The directory of updated jars, which the launcher prefers to the original ones. The update of the distribution's {@code NAME.jar}
- * is {@code NAME.replaces-<SHA-256 of that jar>.jar}, so it no longer applies after an upgrade of the distribution. The update of
+ * The directory of updated jars, which the launcher prefers to the original ones. The update of a jar of the distribution
+ * has that jar's hash in its {@linkplain UpdateNames name}, so it no longer applies after an upgrade of the distribution. The update of
  * a jar that was added by command has that jar's name.
  */
 public final class Overrides {
     private static final String STAGED = ".new";
-    private static final String REPLACES = ".replaces-";
 
     private final @Nullable Path directory;
     private final AddedBundles added;
 
     /** By location. An entry stays, because the bundle still runs the jar that was hashed when an upgrade replaces the file. */
-    private final Map<String, String> hashes = new ConcurrentHashMap<>();
+    private final Map<String, String> updateNames = new ConcurrentHashMap<>();
 
     /** @param directory null in a container, which persists updates itself */
     public Overrides(@Nullable Path directory, AddedBundles added) {
@@ -58,23 +55,22 @@ public final class Overrides {
         if (added.contains(bundle) || !location.startsWith("file:")) {
             return directory.resolve(name);
         }
-        return directory.resolve(name.replaceFirst("\\.jar$", "") + REPLACES + sha256(location) + ".jar");
+        return directory.resolve(updateName(location));
     }
 
-    private String sha256(String location) throws OperationException {
-        String hash = hashes.get(location);
-        if (hash == null) {
+    private String updateName(String location) throws OperationException {
+        String name = updateNames.get(location);
+        if (name == null) {
             Path jar = Path.of(URI.create(location));
             try {
-                hash = HexFormat.of()
-                        .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar)));
-            } catch (IOException | NoSuchAlgorithmException e) {
+                name = UpdateNames.of(jar);
+            } catch (IOException e) {
                 throw new OperationException(
                         "cannot read " + jar + ": " + e, "If the distribution was replaced, restart the member.", e);
             }
-            hashes.put(location, hash);
+            updateNames.put(location, name);
         }
-        return hash;
+        return name;
     }
 
     /** Copies a jar into the directory under a temporary name, and syncs it. It has no effect until {@link #keep}. */

@@ -26,6 +26,7 @@ final class ClassesTest {
     private static final Set<String> EMBEDDED = Set.of(
             "dev.quoin.kubernetes",
             "dev.quoin.etcdctl.cli",
+            "dev.quoin.settings.update",
             "dev.quoin.calls",
             "dev.quoin.calls.member",
             "dev.quoin.gocompat.asn1",
