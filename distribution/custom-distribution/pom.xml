@@ -42,6 +42,8 @@
     <quoin.features>quoin</quoin.features>
     <!-- all, none, or names of programs in bin, separated by commas. -->
     <quoin.tools>all</quoin.tools>
+    <!-- false leaves out the native cryptography library. -->
+    <quoin.native-crypto>true</quoin.native-crypto>
     <quoin.work>${project.build.directory}/quoin</quoin.work>
   </properties>
 
@@ -129,6 +131,7 @@
                     <argument>--from=${quoin.work}/quoin-${quoin.version}</argument>
                     <argument>--features=${quoin.features}</argument>
                     <argument>--tools=${quoin.tools}</argument>
+                    <argument>--native-crypto=${quoin.native-crypto}</argument>
                     <argument>--bundle=${quoin.work}/bundles</argument>
                     <argument>--output=${project.build.directory}/${project.build.finalName}.tar.gz</argument>
                   </arguments>

@@ -17,7 +17,8 @@ import java.util.Map;
 /** {@code bin/quoin-distribution}: writes a distribution of fewer features, or with bundles of one's own. */
 public final class DistributionCommand {
     private static final String USAGE = """
-            Usage: quoin-distribution [--features NAME,...] [--tools NAME,...] [--bundle JAR|DIRECTORY]... --output NAME.tar.gz
+            Usage: quoin-distribution [--features NAME,...] [--tools NAME,...] [--native-crypto true|false]
+                                      [--bundle JAR|DIRECTORY]... --output NAME.tar.gz
 
             Writes a tarball of this distribution with only the bundles of the features chosen.
 
@@ -25,6 +26,9 @@ public final class DistributionCommand {
                            (default: QUOIN_FEATURES if it is set, otherwise etc/features.cfg)
               --tools      the tools to include: all (default), none, or a list of etcdctl, etcdutl, etcdhelper, quoin,
                            quoin-distribution, etcd-local-cluster and etcd-operator
+              --native-crypto
+                           true (the default), or false to leave out the native cryptography library;
+                           TLS then uses the JVM's own providers
               --bundle     a bundle to add, or a directory of bundles; they become the feature "own"
               --output     the tarball to write; its top-level directory is NAME
               --from       the directory of the unpacked distribution to copy from (default: this distribution)
@@ -33,6 +37,7 @@ public final class DistributionCommand {
     private Path from;
     private String features;
     private String tools = "all";
+    private boolean nativeCrypto = true;
     private final List<Path> added = new ArrayList<>();
     private Path output = Path.of("");
 
@@ -93,6 +98,7 @@ public final class DistributionCommand {
         switch (name) {
             case "--features" -> features = value;
             case "--tools" -> tools = value;
+            case "--native-crypto" -> nativeCrypto = parseBoolean(name, value);
             case "--bundle" -> added.add(Path.of(value));
             case "--output" -> output = Path.of(value);
             case "--from" -> from = Path.of(value);
@@ -100,12 +106,21 @@ public final class DistributionCommand {
         }
     }
 
+    private static boolean parseBoolean(String name, String value) throws Refusal {
+        return switch (value) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new Refusal(Form.USAGE, name + " must be true or false, not \"" + value + "\"");
+        };
+    }
+
     private void write(PrintStream out) throws Refusal {
         if (output.toString().isEmpty()) {
             throw new Refusal(Form.USAGE, "no --output");
         }
         List<String> chosen = FeatureList.chosen(from, features);
-        int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(from, tools)).write(output);
+        int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(from, tools), nativeCrypto)
+                .write(output);
         try {
             out.println("wrote " + output + ": " + bundles + " bundles, " + Files.size(output) + " bytes");
         } catch (IOException e) {

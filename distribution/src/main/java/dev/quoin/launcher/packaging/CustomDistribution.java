@@ -26,7 +26,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * Builds a distribution from another one, with only the bundles of the chosen features, plus the user's bundles as the
- * feature {@value #OWN}. Everything outside {@code system/} is copied unchanged, except the tools that were not chosen.
+ * feature {@value #OWN}. Everything outside {@code system/} is copied unchanged, except the tools that were not chosen
+ * and, on request, the native cryptography library.
  */
 public final class CustomDistribution {
     /** The feature of the bundles that were added. */
@@ -50,18 +51,23 @@ public final class CustomDistribution {
             "SECURITY.md",
             "README.md");
 
+    private static final String NATIVE_CRYPTO = "lib/native/";
     private static final String SUFFIX = ".tar.gz";
 
     private final Path home;
     private final List<String> features;
     private final List<OwnBundle> added;
     private final Tools tools;
+    private final boolean nativeCrypto;
 
     /**
      * @param home the distribution to take from
      * @param features names of features
+     * @param nativeCrypto whether to copy the native cryptography library, if {@code home} has it
      */
-    public CustomDistribution(Path home, List<String> features, List<OwnBundle> added, Tools tools) {
+    public CustomDistribution(
+            Path home, List<String> features, List<OwnBundle> added, Tools tools, boolean nativeCrypto) {
+        this.nativeCrypto = nativeCrypto;
         this.tools = tools;
         this.home = home;
         this.features = features;
@@ -112,6 +118,9 @@ public final class CustomDistribution {
         try {
             takeOver(files);
             files.keySet().removeIf(tools::leavesOut);
+            if (!nativeCrypto) {
+                files.keySet().removeIf(file -> file.startsWith(NATIVE_CRYPTO));
+            }
             write(tarball, root, files, texts);
         } catch (FileAlreadyExistsException e) {
             throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getFile() + " is not a directory");

@@ -112,6 +112,26 @@ class CustomDistributionTest {
     }
 
     @Test
+    void leavesOutTheNativeCryptographyOnlyOnRequest() throws IOException {
+        file("lib/native/provider.jar", "");
+        file("lib/native/Linux-amd64/provider.so", "");
+        assertThat(run("--output=" + archive())).isZero();
+        Map<String, String> files = read(archive());
+        assertThat(files).containsKeys("mine/lib/native/provider.jar", "mine/lib/native/Linux-amd64/provider.so");
+
+        assertThat(run("--native-crypto=true", "--output=" + archive())).isZero();
+        assertThat(read(archive())).isEqualTo(files);
+
+        assertThat(run("--native-crypto=false", "--output=" + archive())).isZero();
+        files.remove("mine/lib/native/provider.jar");
+        files.remove("mine/lib/native/Linux-amd64/provider.so");
+        assertThat(read(archive())).isEqualTo(files);
+
+        assertThat(run("--native-crypto=no", "--output=" + archive())).isEqualTo(2);
+        assertThat(text(errors)).contains("--native-crypto must be true or false");
+    }
+
+    @Test
     void addsBundlesAsAFeatureOfTheirOwn() throws IOException {
         Path jar = bundle("com.example.hello;singleton:=true", "1.2.3");
         assertThat(run(
