@@ -1,5 +1,6 @@
 package dev.quoin.itests.osgi;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
 import java.lang.runtime.ObjectMethods;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,9 @@ final class OldLoaders {
         try {
             await().atMost(Client.PATIENCE).until(() -> {
                 System.gc();
+                if (!names.isEmpty() && Runtime.version().feature() > 17) {
+                    clearSoftReferences();
+                }
                 return names.isEmpty();
             });
         } catch (ConditionTimeoutException e) {
@@ -56,6 +61,16 @@ final class OldLoaders {
         } catch (Throwable e) {
             throw new LinkageError("a record's methods cannot be linked", e);
         }
+    }
+
+    /**
+     * Newer JDKs keep classes in caches of soft references, which {@link System#gc} does not clear. The JVM must clear all soft
+     * references before it throws an {@link OutOfMemoryError}. One array larger than the heap causes that error without taking
+     * memory from other threads. A class loader that is strongly reachable stays, and fails the test.
+     */
+    private static void clearSoftReferences() {
+        int length = Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES + 1);
+        assertThatThrownBy(() -> Reference.reachabilityFence(new long[length])).isInstanceOf(OutOfMemoryError.class);
     }
 
     private static Path dumpHeap() throws IOException {
