@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The hashes made at the last compactions, as etcd keeps them for members to compare. Any thread. */
 final class CompactionHashes {
 
-    /** As many as etcd keeps. */
+    /** Number of hashes that are kept, as in etcd. */
     static final int KEPT_MAX = 10;
 
     private static final Comparator<KvHash> NEWEST_FIRST =
@@ -40,7 +40,7 @@ final class CompactionHashes {
         return null;
     }
 
-    /** All of them, newest first. */
+    /** Returns all kept hashes, newest first. */
     synchronized List<KvHash> all() {
         return List.copyOf(hashes);
     }

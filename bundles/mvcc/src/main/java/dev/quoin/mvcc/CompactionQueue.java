@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs compactions one after the other on a worker of its own. Of those that wait only the highest is run, because it does
- * the work of all: so the queue has one place.
+ * Runs compactions one at a time on a worker. At most one is queued: a later compaction replaces it, because it also does
+ * the earlier one's work.
  */
 final class CompactionQueue implements AutoCloseable {
 
@@ -26,8 +26,8 @@ final class CompactionQueue implements AutoCloseable {
     private static final int READ_MAX = 1000;
 
     /**
-     * Only a physical compaction waits for a hash, so it leaves half of a processor to the threads that answer
-     * requests.
+     * Length of a pause in hashing, which leaves half of a processor to requests. Only a physical compaction waits for the
+     * hash.
      */
     private static final long READ_REST_MILLIS = 1;
 
@@ -45,7 +45,7 @@ final class CompactionQueue implements AutoCloseable {
     /** The compaction that is next and waits for readers; used by the worker, and by {@link #close} after its end. */
     private @Nullable Compaction held;
 
-    /** Records read for hashes; the worker's own. */
+    /** Number of records read for hashes. Only the worker uses it. */
     private long read;
 
     /** Whether the last compaction failed. Other members have deleted the records that it left, so their next hash differs. */
@@ -60,17 +60,17 @@ final class CompactionQueue implements AutoCloseable {
     }
 
     /**
-     * A compaction that waits.
+     * A queued compaction.
      *
-     * @param before the compaction before it
-     * @param hashed whether that one was finished when this one was asked for: only then do members that delete at different
-     *     speeds hash the same records
+     * @param before the revision of the previous compaction
+     * @param hashed whether to compute a hash. The previous compaction must have finished before this one was requested, or
+     *     members that delete at different speeds would hash different records.
      */
     private record Compaction(long revision, long before, boolean hashed, CompletableFuture<Void> done) {}
 
     /**
-     * @param hashing makes the hash before anything is deleted; null for no hashes
-     * @param hashes gets it afterwards
+     * @param hashing computes a compaction's hash before anything is deleted; null disables hashing
+     * @param hashes receives the hash when the compaction has finished
      */
     CompactionQueue(
             Compactor compactor, @Nullable Hashing hashing, CompactionHashes hashes, Pins pins, Workers workers) {
@@ -91,9 +91,9 @@ final class CompactionQueue implements AutoCloseable {
     }
 
     /**
-     * Has a compaction done; the stage completes when its records are deleted.
+     * Queues a compaction. The returned stage completes when its records are deleted.
      *
-     * @param before the compaction before it, -1 for none
+     * @param before the revision of the previous compaction, or -1 if there was none
      */
     CompletionStage<Void> schedule(long revision, long before) {
         return schedule(revision, before, hashing != null);
@@ -193,7 +193,7 @@ final class CompactionQueue implements AutoCloseable {
         }
     }
 
-    /** Waits; false where the queue is closed meanwhile. */
+    /** Sleeps for the given time. Returns false as soon as the queue is closed. */
     private boolean pause(long millis) {
         lock.lock();
         try {

@@ -52,11 +52,11 @@ final class Compactor {
     }
 
     /**
-     * Compacts; on a thread of its own.
+     * Runs a compaction on the calling background thread.
      *
-     * @param stopping asked now and then; true leaves the rest for the next start
-     * @param pause waits some milliseconds, false where it was cut short
-     * @return whether it was finished
+     * @param stopping polled regularly; if it returns true, the remaining work is left for the next start
+     * @param pause sleeps for the given milliseconds, and returns false if it was cut short
+     * @return whether the compaction finished
      */
     boolean compact(long revision, BooleanSupplier stopping, LongPredicate pause) throws BackendException {
         long begun = clock.nanos();
@@ -86,7 +86,7 @@ final class Compactor {
         return true;
     }
 
-    /** @param finishedRevision the compacted revision where these are the last, else 0 */
+    /** @param finishedRevision the compaction's revision if these are its last records, and otherwise 0 */
     private boolean deleteAll(
             List<RevisionKey> records, long finishedRevision, BooleanSupplier stopping, LongPredicate pause)
             throws BackendException {
@@ -131,9 +131,9 @@ final class Compactor {
         }
         txn.end();
         meters.compactionPauseMillis.observe(millisSince(begun));
-        // One batch of the store for each, as in etcd: deletions leave its queue to the writes, a B-tree copies a
-        // bounded number
-        // of pages, and the size in use has fallen when a physical compaction is answered.
+        // Each batch of deletions is committed on its own, as in etcd. So deletions do not fill the store's queue, a
+        // B-tree copies a bounded number of pages, and the size in use has fallen when a physical compaction is
+        // answered.
         store.commit(Durability.BUFFERED);
     }
 

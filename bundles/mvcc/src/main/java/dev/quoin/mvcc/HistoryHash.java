@@ -36,7 +36,7 @@ final class HistoryHash {
         this.keepTombstone = keepTombstone;
     }
 
-    /** {@code HashKV}; revision 0 for the newest, a negative one for none at all, as in etcd. */
+    /** Computes {@code HashKV}. As in etcd, revision 0 means the newest revision, and a negative one hashes no records. */
     KvHash hashKv(long atRevision) throws CompactedException, FutureRevisionException, BackendException {
         while (true) {
             long current = revisions.current;
@@ -57,11 +57,11 @@ final class HistoryHash {
     }
 
     /**
-     * Hash of a compaction that is about to delete its records, which etcd keeps for later requests. Here a tombstone
-     * that the compaction keeps is as good as a living key.
+     * Computes the hash of a compaction before it deletes its records. In deciding whether the compaction keeps any key, a
+     * kept tombstone counts as a live key.
      *
-     * @param compacted the compaction before it
-     * @param afterEach called after each record that was read; may end the reading with an exception
+     * @param compacted the revision of the previous compaction
+     * @param afterEach called after each record is read; it may throw to abort the hashing
      */
     int hashCompaction(long revision, long compacted, Runnable afterEach) throws BackendException {
         boolean keepsAny = index.anyLiveAt(revision) || (keepTombstone && anyTombstoneAt(revision));
@@ -82,8 +82,8 @@ final class HistoryHash {
     }
 
     /**
-     * Hash of the records up to a revision; of those up to {@code compacted} only what that compaction keeps, or where
-     * {@code keepsAny} one to {@code revision}.
+     * Hashes the records up to {@code revision}. A record at or below {@code compacted} is included only if it is a put that
+     * survives a compaction: one to {@code revision} if {@code keepsAny} is set, and otherwise one to {@code compacted}.
      */
     private int hash(long revision, long compacted, boolean keepsAny, Runnable afterEach) throws BackendException {
         CRC32C crc = new CRC32C();
@@ -107,14 +107,15 @@ final class HistoryHash {
 
     private boolean covered(RevisionKey found, byte[] value, long keptAt) throws BackendException {
         if (found.tombstone()) {
-            // Whether one at the compacted revision is still stored depends on etcd's version, so it is never hashed.
+            // Whether a tombstone at the compacted revision is still stored depends on etcd's version, so it is never
+            // hashed.
             return false;
         }
         byte[] key = RecordHead.parse(value).key();
         return index.keeps(key, keptAt, false, found.main(), found.sub());
     }
 
-    /** {@code Hash}: all buckets. */
+    /** Computes the result of the {@code Hash} call, which covers all buckets of a database image. */
     int hash() throws BackendException {
         CRC32C crc = new CRC32C();
         try (BackendSnapshot snapshot = store.pin()) {

@@ -19,9 +19,9 @@ final class IndexReader {
     private final IndexLoader loader;
 
     /**
-     * An index and where it stands.
+     * An index that was loaded.
      *
-     * @param revision newest main revision
+     * @param revision the main revision at which it was saved
      */
     record Read(KeyIndex index, long revision) {}
 
@@ -31,11 +31,11 @@ final class IndexReader {
     }
 
     /**
-     * Reads it.
+     * Reads the saved index.
      *
-     * @param compacted to which revision the store is compacted
-     * @return null where it was made of a store with another compaction, or one came in between
-     * @throws IOException where it is damaged
+     * @param compacted the revision to which the store is compacted
+     * @return null if the index was saved at another compacted revision, or while a compaction was running
+     * @throws IOException if the saved index is damaged or cannot be read
      */
     @Nullable
     Read read(long compacted) throws IOException {

@@ -34,7 +34,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** An open key-value state: the parts, and the order in which a write goes through them. */
+/**
+ * An open MVCC store. It connects the index, the values, the leases and the watchers, and defines the order in which a write
+ * reaches them.
+ */
 final class KeyValueStore implements MvccStore {
 
     private final Revisions revisions;
@@ -92,7 +95,7 @@ final class KeyValueStore implements MvccStore {
     /**
      * Opens a store whose background work runs on the caller's workers.
      *
-     * @param sources what there is beside the store
+     * @param sources optional inputs for rebuilding the index
      */
     static KeyValueStore open(
             StateStore store,

@@ -19,12 +19,12 @@ final class MetaKeys {
 
     private MetaKeys() {}
 
-    /** Main revision that one of them holds, -1 where it is not there. */
+    /** Returns the main revision that is stored under {@code metaKey}, or -1 if the key is absent. */
     static long revision(BackendSnapshot store, byte[] metaKey) throws BackendException {
         return decode(store.get(Bucket.META, metaKey));
     }
 
-    /** The same of a store as it is now. */
+    /** Returns the main revision under {@code metaKey} in the store's current state, or -1 if the key is absent. */
     static long revision(StateStore store, byte[] metaKey) throws BackendException {
         return decode(store.get(Bucket.META, metaKey));
     }

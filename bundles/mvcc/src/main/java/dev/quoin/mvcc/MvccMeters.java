@@ -7,7 +7,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.mvcc.index.KeyIndex;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What is counted about keys, under etcd's names; those of etcd 3.4 that later versions renamed are kept beside. */
+/** The metrics of the key-value store, under etcd's names. Those that etcd renamed after 3.4 have both names. */
 final class MvccMeters {
 
     final Histogram hashSeconds;

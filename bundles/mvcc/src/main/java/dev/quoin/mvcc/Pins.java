@@ -46,7 +46,10 @@ final class Pins {
         }
     }
 
-    /** Called after reading at a pinned revision: throws where what was read may be incomplete. */
+    /**
+     * Throws if a compaction has begun to delete records that a read at this pinned revision may need. Call it after the
+     * read.
+     */
     void verify(long revision) throws CompactedException {
         if (revision < revisions.reclaimed) {
             throw new CompactedException();
@@ -58,9 +61,9 @@ final class Pins {
     }
 
     /**
-     * Whether a compaction may begin to delete now.
+     * Returns whether a compaction may begin to delete now.
      *
-     * @param wake where it may not, run when it is worth asking again
+     * @param wake if the result is false, this is run when the compaction should ask again
      */
     synchronized boolean admits(long compaction, Runnable wake) {
         if (!pinned.isEmpty() && pinned.firstKey() < compaction) {

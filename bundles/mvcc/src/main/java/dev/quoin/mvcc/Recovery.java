@@ -32,15 +32,15 @@ final class Recovery {
     private KeyIndex index = new KeyIndex();
 
     /**
-     * What there is beside the store.
+     * Optional inputs for rebuilding the index.
      *
-     * @param records what to walk instead of the store's records; null for these
-     * @param index what an index image has written; null for none
+     * @param records a snapshot to scan instead of the store, or null to scan the store
+     * @param index the bytes of a saved index, or null if there is none
      */
     record Sources(
             @Nullable BackendSnapshot records, @Nullable ReadableByteChannel index) {
 
-        /** The store alone. */
+        /** Rebuilds the index from the store's own records. */
         static final Sources NONE = new Sources(null, null);
     }
 
@@ -72,12 +72,12 @@ final class Recovery {
         return scheduled > finished ? scheduled : 0;
     }
 
-    /** What was rebuilt. */
+    /** Returns the index that {@link #run} has rebuilt. */
     KeyIndex index() {
         return index;
     }
 
-    /** The newest revision; -1 where the image is of no use. */
+    /** Loads a saved index, and attaches its keys to their leases. Returns its revision, or -1 if it cannot be used. */
     private long load(ReadableByteChannel image, long compacted) throws BackendException {
         List<RevisionKey> leased = new ArrayList<>();
         IndexReader.Read read;

@@ -27,13 +27,13 @@ final class RevisionValues {
     private final RecordSizes sizes;
     private final ReentrantLock rereadLock = new ReentrantLock();
 
-    /** Transaction that holds what {@link #unstored} lists. */
+    /** The store transaction that holds the changes listed in {@link #unstored}. */
     private @Nullable StoreTxn open;
 
     /** Ended transactions that the store does not show yet, newest first. */
     private volatile @Nullable Unstored unstored;
 
-    /** @param oldest main revision of the last one in the chain */
+    /** @param oldest the main revision of the oldest transaction in this linked list */
     private record Unstored(
             long main,
             long oldest,
@@ -122,7 +122,7 @@ final class RevisionValues {
         return null;
     }
 
-    /** A reader that finds the lock taken goes on without. */
+    /** Caches a record that was read from the store. If another reader holds the lock, the record is not cached. */
     private void keep(long main, int sub, byte[] record) {
         if (rereadLock.tryLock()) {
             try {

@@ -1,6 +1,6 @@
 package dev.quoin.mvcc;
 
-/** Where the store stands. The apply thread writes, any thread reads. */
+/** The store's current and compacted revisions. Any thread may read them. */
 final class Revisions {
 
     /** Main revision of the last ended transaction. */

@@ -29,7 +29,7 @@ final class SavedIndex implements IndexImage {
     static final int HEAD_BYTES = MAGIC.length + 5 * Long.BYTES;
     static final int BLOCK_HEAD_BYTES = 2 * Integer.BYTES;
 
-    /** A block ends with the leaf that takes it over this. */
+    /** A block is closed after the leaf with which it reaches this size. */
     private static final int BLOCK_BYTES = 128 << 10;
 
     private final KeyIndex index;
@@ -40,9 +40,7 @@ final class SavedIndex implements IndexImage {
     private final long liveKeys;
     private final long[] liveSum;
 
-    /**
-     * @param pinned the store at the newest revision of now
-     */
+    /** @param pinned a snapshot of the store at the current revision */
     SavedIndex(KeyIndex index, Revisions revisions, BackendSnapshot pinned) {
         this.index = index;
         this.revisions = revisions;
@@ -97,7 +95,10 @@ final class SavedIndex implements IndexImage {
         }
     }
 
-    /** Of a put that another one has followed since. */
+    /**
+     * Reads the create revision and version of a put from its record. The index no longer has them once the key has changed
+     * again.
+     */
     private StoredPast.Origin past(long main, int sub) throws BackendException {
         byte[] record = pinned.get(Bucket.KEY, RevisionKey.encode(main, sub, false));
         if (record == null) {

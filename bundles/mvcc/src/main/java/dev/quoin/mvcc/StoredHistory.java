@@ -64,7 +64,7 @@ final class StoredHistory implements History {
         return main - 1;
     }
 
-    /** Adds a whole revision where it is in memory, else nothing. */
+    /** Adds all events of a revision if they are in memory. Otherwise it adds none, and returns false. */
     private boolean fromMemory(long main, EventBatch eventBatch) throws BackendException {
         List<KeyValue> changes = values.unstored(main);
         if (changes != null) {
@@ -93,8 +93,8 @@ final class StoredHistory implements History {
     }
 
     /**
-     * Adds revisions in the order of the store, and says with which one to go on. A revision that is missing there while a
-     * later one is present does not exist: main revisions may have gaps after a restore.
+     * Adds revisions from the store in order, and returns the next revision to read. A missing revision is skipped if a
+     * later one is present, because main revisions may have gaps after a restore.
      */
     private long fromStore(long from, long toRevision, EventBatch eventBatch) throws BackendException {
         byte[] first = RevisionKey.encode(from, 0, false);

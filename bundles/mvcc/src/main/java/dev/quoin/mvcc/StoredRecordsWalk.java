@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums up what the records say of the keys that were alive at a revision, and holds it against the sum that the index had
- * then. Which records those are the index says at any later time, as long as no compaction goes beyond the revision.
+ * Computes a checksum of the stored records of the keys that were alive at a revision, and compares it with the checksum
+ * that the index had then. The index can identify those records until a compaction passes that revision.
  */
 final class StoredRecordsWalk implements StoredWalk {
 
@@ -80,7 +80,7 @@ final class StoredRecordsWalk implements StoredWalk {
         }
     }
 
-    /** The least key after one. */
+    /** Returns the smallest key that is greater than {@code key}. */
     private static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }

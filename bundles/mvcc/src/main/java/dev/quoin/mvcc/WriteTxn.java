@@ -59,7 +59,8 @@ final class WriteTxn implements MvccTxn {
         if (lease == 0) {
             store.leases.detach(key);
         } else if (store.leases.leaseOf(key) != lease) {
-            // Not the caller's bytes: the lease keeps the key for long, and they may be a slice of a large request.
+            // The lease gets a copy of the key: it keeps it for a long time, and the caller's bytes may be a slice of a
+            // large request.
             store.leases.attach(lease, UnsafeByteOperations.unsafeWrap(keyBytes));
         }
         return main;

@@ -4,16 +4,16 @@ import dev.quoin.mvcc.checksum.Mix128;
 import dev.quoin.mvcc.checksum.Sum128;
 
 /**
- * A sum over the records that were written since the store was opened: whole records, so values and leases too. Nothing is
- * ever taken out, so nothing has to be read. Two members' sums differ by a constant that depends on when each began; the
- * constant staying the same says that both wrote the same. The apply thread.
+ * A checksum of the whole records, including values and leases, that were written since the store was opened. Records are
+ * only added, so none has to be read. The sums of two members differ by an amount that depends on when each store was
+ * opened, and that stays constant while both write the same records. Only the apply thread uses it.
  */
 final class WrittenRecords {
 
     private final Sum128 sum = new Sum128();
     private final Mix128 mix = new Mix128();
 
-    /** Revision after which it began. */
+    /** The sum covers the records after this revision. */
     final long since;
 
     WrittenRecords(long since) {

@@ -50,7 +50,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
             slots.enter(Call.this);
         }
 
-        /** This call has a slot. Any thread. */
+        /** Starts the snapshot once this call has been given a slot. Any thread may call it. */
         @Override
         public void run() {
             loop.later(this::begin);

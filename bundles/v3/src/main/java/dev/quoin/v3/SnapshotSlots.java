@@ -15,7 +15,10 @@ final class SnapshotSlots {
     private final Set<Runnable> sending = new HashSet<>();
     private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-    /** Runs {@code start} now or when a slot becomes free. Each that waits is an open call, which the endpoint charges. */
+    /**
+     * Runs {@code start} now or when a slot becomes free. The queue is bounded because each waiter is an open call, which
+     * the endpoint charges to the memory budget.
+     */
     void enter(Runnable start) {
         synchronized (this) {
             if (sending.size() >= SENDING_MAX) {
@@ -27,12 +30,12 @@ final class SnapshotSlots {
         start.run();
     }
 
-    /** Stops waiting. */
+    /** Removes {@code start} from the queue if it is still waiting for a slot. */
     synchronized void withdraw(Runnable start) {
         waiting.remove(start);
     }
 
-    /** Passes a slot on. */
+    /** Releases the slot that {@code start} holds, and starts the call that has waited longest. */
     void leave(Runnable start) {
         Runnable next;
         synchronized (this) {

@@ -19,16 +19,16 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One database on its way to a client, sent by a thread that may wait for the connection. */
+/** Sends one database snapshot to a client. The sending thread blocks while the connection accepts no data. */
 final class SnapshotStream {
 
     /** Bytes of the database in one message, as in etcd. */
     private static final int PIECE_BYTES = 32 * 1024;
 
-    /** A client that reads nothing for so long is cut off. */
+    /** Time after which the call is reset if its client reads nothing. */
     private static final int STALL_SECONDS_MAX = 60;
 
-    /** The same while others wait for a snapshot. */
+    /** Replaces {@link #STALL_SECONDS_MAX} while other calls wait for a snapshot slot. */
     private static final int CONTENDED_STALL_SECONDS_MAX = 5;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotStream.class);
@@ -36,13 +36,13 @@ final class SnapshotStream {
     private final ServerCall<?, SnapshotResponse> call;
     private final BooleanSupplier contended;
 
-    /** Guards what follows, and is notified when the connection takes more or is gone. */
+    /** Guards the fields below. It is notified when the call becomes ready or is cancelled. */
     private final Object lock = new Object();
 
     private boolean cancelled;
     private boolean ended;
 
-    /** @param contended whether others wait for this one to end */
+    /** @param contended whether other calls are waiting for a snapshot slot */
     SnapshotStream(ServerCall<?, SnapshotResponse> call, BooleanSupplier contended) {
         this.call = call;
         this.contended = contended;
@@ -67,7 +67,7 @@ final class SnapshotStream {
         }
     }
 
-    /** Ends the call without more. */
+    /** Closes the call with {@code status}, unless it is already closed or cancelled. */
     void end(Status status) {
         synchronized (lock) {
             if (ended || cancelled) {
@@ -115,7 +115,7 @@ final class SnapshotStream {
         }
     }
 
-    /** Cuts what is written into pieces of one size and sums it up. */
+    /** Sends the bytes written to it in messages of equal size, and computes their SHA-256. */
     private final class Pieces implements WritableByteChannel {
 
         private final SnapshotResponse.Builder response;

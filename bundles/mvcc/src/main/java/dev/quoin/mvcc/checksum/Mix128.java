@@ -5,10 +5,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Mixes bytes and numbers into 128 bits, as two lanes of 64 that run beside each other. Meant to find accidents, not
- * attackers: a word that differs always changes both lanes, since each step is a permutation of the lane.
+ * A 128-bit hash of bytes and numbers, computed in two 64-bit lanes. It detects accidental corruption and is not
+ * cryptographic. A single differing word always changes both lanes, since each step is a permutation of the lane.
  *
- * <p>The mixture is compared between members, so neither constants nor order may ever change.
+ * <p>Members compare these hashes, so neither the constants nor the order of the steps may ever change.
  */
 public final class Mix128 {
 
@@ -21,7 +21,7 @@ public final class Mix128 {
     private long high;
     private long low;
 
-    /** Begins a new mixture. */
+    /** Resets the state for a new hash. */
     public Mix128 begin() {
         high = HIGH_KEY;
         low = LOW_KEY;
@@ -35,7 +35,7 @@ public final class Mix128 {
         return this;
     }
 
-    /** Mixes bytes in, and how many they are. */
+    /** Adds the bytes and their length to the hash. */
     public Mix128 bytes(byte[] bytes) {
         int i = 0;
         for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
@@ -48,12 +48,12 @@ public final class Mix128 {
         return number(rest).number(bytes.length);
     }
 
-    /** The upper half of the mixture so far. */
+    /** Returns the upper 64 bits of the hash so far. */
     public long high() {
         return spread(high);
     }
 
-    /** The lower half. */
+    /** Returns the lower 64 bits of the hash so far. */
     public long low() {
         return spread(low ^ Long.rotateLeft(high, 32));
     }

@@ -1,27 +1,30 @@
 package dev.quoin.mvcc.checksum;
 
-/** A sum of mixtures: the order of what is added does not matter, and what was added can be taken out. One thread. */
+/**
+ * A sum of {@link Mix128} hashes. It does not depend on their order, and a hash can be subtracted again. It is not
+ * thread-safe.
+ */
 public final class Sum128 {
 
     private long high;
     private long low;
 
-    /** Nothing. */
+    /** Creates a sum of zero. */
     public Sum128() {}
 
-    /** What was added up before. */
+    /** Restores a sum from its two halves. */
     public Sum128(long high, long low) {
         this.high = high;
         this.low = low;
     }
 
-    /** Adds what was mixed. */
+    /** Adds the current hash of {@code mix}. */
     public void add(Mix128 mix) {
         high += mix.high();
         low += mix.low();
     }
 
-    /** Takes out what was added before. */
+    /** Subtracts a hash that was added earlier. */
     public void subtract(Mix128 mix) {
         high -= mix.high();
         low -= mix.low();

@@ -1,4 +1,4 @@
-/** Sums over sets of key-values that are kept up one change at a time. */
+/** Checksums of sets of key-values, which are updated incrementally with each change. */
 @NullMarked
 package dev.quoin.mvcc.checksum;
 

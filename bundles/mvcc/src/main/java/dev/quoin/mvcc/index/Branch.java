@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Branch extends Node {
 
-    /** A child with fewer is joined with a neighbour where both fit. */
+    /** A child with fewer entries than this is merged with a neighbour, if both fit into one node. */
     private static final int SPARSE = CAPACITY / 4;
 
     private static final int JOINED_MAX = CAPACITY * 3 / 4;

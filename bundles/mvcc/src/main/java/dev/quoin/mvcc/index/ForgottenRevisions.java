@@ -1,6 +1,9 @@
 package dev.quoin.mvcc.index;
 
-/** Takes the revisions that a compaction of the index forgets, of each key in order. Must be quick: the index is locked. */
+/**
+ * Receives the revisions that a compaction removes from the index, in ascending order for each key. It must not block,
+ * because the index is locked.
+ */
 @FunctionalInterface
 public interface ForgottenRevisions {
 

@@ -11,7 +11,10 @@ final class IndexFootprint {
     /** An older revision, with the room that its array keeps for growth. */
     private static final int REVISION_BYTES = 24;
 
-    /** The same of a key with many: all of them are copied when its array grows, and listed when it is compacted. */
+    /**
+     * Heap for an older revision of a key that has many. All of them are copied when the key's array grows, and listed when
+     * it is compacted.
+     */
     private static final int LISTED_REVISION_BYTES = 56;
 
     /** A {@link KeyEntry} and its array, for a key that does not fit into the columns. */
@@ -25,7 +28,7 @@ final class IndexFootprint {
     private volatile long indexBytes;
     private volatile long deletionBytes;
 
-    /** Of all keys in a tree. */
+    /** Computes the footprint of all keys in a tree. */
     static IndexFootprint of(KeyTree tree) {
         IndexFootprint footprint = new IndexFootprint();
         byte[] next = new byte[0];

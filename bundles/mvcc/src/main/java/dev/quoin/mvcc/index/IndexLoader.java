@@ -15,7 +15,7 @@ public final class IndexLoader {
     @FunctionalInterface
     public interface LeasedKeys {
 
-        /** The newest revision of a key is this put. */
+        /** Receives the revision of the put that is the newest change of a leased key. */
         void add(long main, int sub);
     }
 

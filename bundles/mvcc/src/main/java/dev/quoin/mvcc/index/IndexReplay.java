@@ -1,14 +1,14 @@
 package dev.quoin.mvcc.index;
 
 /**
- * Makes an index of stored changes, in the order of their revisions. One thread. The living keys are summed when all is
- * there, and not with each change of a key.
+ * Builds an index from stored changes, which must be added in revision order by one thread. The checksum of the live keys is
+ * computed once at the end.
  */
 public final class IndexReplay {
 
     private final KeyTree tree = new KeyTree();
 
-    /** Adds a put, with what its record says about the key's past. */
+    /** Adds a put, with the create revision and version from its record. */
     public void put(byte[] key, long main, int sub, boolean leased, long created, long version) {
         KeyTree.Place place = tree.find(key);
         KeyEntry entry = place.entry();

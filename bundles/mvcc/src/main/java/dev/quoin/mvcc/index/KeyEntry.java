@@ -19,20 +19,26 @@ final class KeyEntry {
     private static final int LEASED = 1 << 30;
     private static final int SUB_MASK = LEASED - 1;
 
-    /** A word: main revision, sub revision, one bit for a lease. */
+    /**
+     * A "word" packs a put's main revision, its sub revision and a lease bit into one long. This is the width of the sub
+     * revision.
+     */
     private static final int WORD_SUB_BITS = 16;
 
     private static final int WORD_MAIN_SHIFT = WORD_SUB_BITS + 1;
     private static final long WORD_MAIN_MAX = Long.MAX_VALUE >>> WORD_MAIN_SHIFT;
     private static final int WORD_SUB_MAX = (1 << WORD_SUB_BITS) - 1;
 
-    /** An origin: how long before the main revision the key was created, version. */
+    /**
+     * An "origin" packs a key's age (main revision minus create revision) and its version into one long. This is the width
+     * of the version.
+     */
     private static final int ORIGIN_VERSION_BITS = 24;
 
     private static final long ORIGIN_AGE_MAX = Long.MAX_VALUE >>> ORIGIN_VERSION_BITS;
     private static final int ORIGIN_VERSION_MAX = (1 << ORIGIN_VERSION_BITS) - 1;
 
-    /** Older revisions up to which their array grows by doubling. */
+    /** The array of older revisions doubles until it holds this many, and then grows by a quarter. */
     private static final int DOUBLED_MAX = 64;
 
     private long main;
@@ -44,15 +50,15 @@ final class KeyEntry {
     /** An entry that nothing was written to yet. */
     KeyEntry() {}
 
-    /** Adds the newest revision, for which a word and an origin stand. */
+    /** Appends the newest revision, given in the packed forms of {@link #word()} and {@link #origin()}. */
     void newest(long word, long origin) {
         push(wordMain(word), tag(wordSub(word), false, wordLeased(word)));
         origin(originCreated(word, origin), originVersion(origin));
     }
 
     /**
-     * The newest revision as a number, with {@link #origin}, where it is a put, with everything in bounds, and
-     * {@link OlderRevisions} can take the others; else 0.
+     * Returns the newest revision packed into a long. Returns 0 if the entry does not fit into a leaf's columns: the key is
+     * deleted, a number is too large for its bits, or {@link OlderRevisions} cannot hold the older revisions.
      */
     long word() {
         boolean fits = live()
@@ -90,7 +96,10 @@ final class KeyEntry {
         return (tag & LEASED) != 0;
     }
 
-    /** What {@link #word} does not say about such an entry: 0 where the put created its key. */
+    /**
+     * Returns the key's age and version packed into a long, or 0 if the newest put created the key. It is valid only if
+     * {@link #word()} is not 0.
+     */
     long origin() {
         return version == 1 && created == main ? 0 : ((main - created) << ORIGIN_VERSION_BITS) | version;
     }
@@ -115,7 +124,7 @@ final class KeyEntry {
         return origin == 0 ? 1 : origin & ORIGIN_VERSION_MAX;
     }
 
-    /** The key as it has been since the revision of a word. */
+    /** Unpacks a {@link #word()} and an {@link #origin()} into a {@link KeyRevision}. */
     static KeyRevision revision(long word, long origin, byte[] key) {
         return new KeyRevision(
                 key,
@@ -127,9 +136,8 @@ final class KeyEntry {
     }
 
     /**
-     * The entry as it was at a revision: this one where nothing came after.
-     *
-     * @return null where there was none
+     * Returns the entry as it was at a revision, which is this object if the key has not changed since. Returns null if the
+     * entry has no revision that old.
      */
     @Nullable
     KeyEntry upTo(long revision, StoredPast past) throws BackendException {
@@ -156,7 +164,7 @@ final class KeyEntry {
         return count(older);
     }
 
-    /** Main revision at a position, the newest behind the last of the others. */
+    /** Returns the main revision at position {@code i}, oldest first. The newest is at {@link #olderCount()}. */
     long mainAt(int i) {
         return mainAt(older, i);
     }
@@ -179,7 +187,7 @@ final class KeyEntry {
         push(newMain, newTag);
     }
 
-    /** Sets what is known of the newest revision's past. */
+    /** Sets the create revision and the version that belong to the newest revision. */
     void origin(long newCreated, long newVersion) {
         created = newCreated;
         version = newVersion;
@@ -204,7 +212,7 @@ final class KeyEntry {
         version = nextVersion;
     }
 
-    /** As {@link #put}, with what the stored record says about the key's past. */
+    /** Adds a put like {@link #put}, but takes the create revision and version from its stored record. */
     void restore(long newMain, int sub, boolean leased, long recordCreated, long recordVersion) {
         push(newMain, tag(sub, false, leased));
         created = recordCreated;
@@ -282,8 +290,8 @@ final class KeyEntry {
     }
 
     /**
-     * Whether a compaction to {@code revision} keeps this very revision: it is the last one up to there, and a put, or a
-     * tombstone exactly there where those are kept.
+     * Returns whether the wanted revision is the key's last one at or below {@code revision}, and survives a compaction to
+     * it. A put survives; a tombstone does only if it is exactly at {@code revision} and {@code keepTombstone} is set.
      */
     boolean keeps(long revision, boolean keepTombstone, long wantedMain, int wantedSub) {
         long[] array = older;

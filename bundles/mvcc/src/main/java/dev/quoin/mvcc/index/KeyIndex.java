@@ -34,7 +34,7 @@ public final class KeyIndex {
     private final LiveKeys live;
     private final IndexFootprint footprint;
 
-    /** An empty one. */
+    /** Creates an empty index. */
     public KeyIndex() {
         this(new KeyTree(), new LiveKeys());
     }
@@ -73,7 +73,7 @@ public final class KeyIndex {
         }
     }
 
-    /** Sum over the living keys at the newest revision, two halves. Kept up with each change. */
+    /** Returns the two halves of the checksum of the live keys at the newest revision. Each change updates it. */
     public long[] liveSum() {
         long stamp = lock.readLock();
         try {
@@ -94,7 +94,7 @@ public final class KeyIndex {
         return found != null && found.main() == main && found.sub() == sub;
     }
 
-    /** Number of keys of which anything is known, dead ones among them. */
+    /** Returns the number of keys in the index, including deleted keys that are not compacted yet. */
     public int size() {
         long stamp = lock.readLock();
         try {
@@ -232,7 +232,7 @@ public final class KeyIndex {
         return counted;
     }
 
-    /** Whole leaves, so that the next chunk begins at a separator. */
+    /** Visits one chunk of keys. A chunk consists of whole leaves, so that the next one begins at a separator. */
     private Chunk chunk(byte[] from, byte @Nullable [] end, Visitor visitor) {
         long counted = 0;
         int seen = 0;
@@ -284,11 +284,11 @@ public final class KeyIndex {
     }
 
     /**
-     * Writes down a leaf, with all that was known of its keys at a revision.
+     * Serializes one leaf, with the history of its keys up to a revision.
      *
-     * @param from first key; an empty one to begin with
-     * @param revision not compacted
-     * @return key to go on with, null at the end
+     * @param from the first key; empty for the first call
+     * @param revision a revision that is not compacted
+     * @return the key for the next call, or null after the last leaf
      */
     public byte @Nullable [] save(byte[] from, long revision, StoredPast past, IndexBlock into)
             throws BackendException {

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ordered tree of keys: a B+tree whose leaves are not linked. A walk goes from leaf to leaf by the separator that ends
- * the one it has read. Not thread-safe, but reading beside a writer ends, with garbage or an unchecked exception.
+ * An ordered B+tree of keys whose leaves are not linked. A scan finds the next leaf by the separator that ends the current
+ * one. It is not thread-safe, but a read that races with a write always terminates, possibly with a wrong result or an
+ * unchecked exception.
  */
 final class KeyTree {
 
@@ -53,7 +54,7 @@ final class KeyTree {
         return new Place(leaf, leaf.search(key));
     }
 
-    /** The leaf that holds a key or would. */
+    /** Returns the leaf that holds a key, or into which the key would be inserted. */
     Stop leafFor(byte[] key) {
         Node node = root;
         byte[] next = null;
@@ -67,7 +68,7 @@ final class KeyTree {
         return new Stop((Leaf) node, next);
     }
 
-    /** Puts an entry where its key was just {@linkplain #find found}, or missed. */
+    /** Replaces or inserts a key's entry at the place that {@link #find} has just returned. */
     void set(Place place, byte[] key, KeyEntry entry) {
         if (place.found()) {
             place.leaf.set(place.at, entry);
@@ -99,7 +100,7 @@ final class KeyTree {
         while (nodes.size() > 1) {
             List<Node> above = new ArrayList<>();
             List<byte[]> smallestAbove = new ArrayList<>();
-            // Of equal size, so that none is left with a single child.
+            // The branches get equal shares of the nodes, so that none is left with a single child.
             int branches = (nodes.size() + Node.CAPACITY - 1) / Node.CAPACITY;
             for (int i = 0; i < branches; i++) {
                 int from = (int) ((long) nodes.size() * i / branches);
@@ -181,7 +182,7 @@ final class KeyTree {
         branch.tidy(i);
     }
 
-    /** Whether a key lies below an exclusive end; null ends nothing. */
+    /** Returns whether a key lies below an exclusive end. A null end means no upper bound. */
     static boolean below(byte[] key, byte @Nullable [] end) {
         return end == null || Arrays.compareUnsigned(key, end) < 0;
     }

@@ -5,9 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys in order, in columns: their bytes one after the other, where each ends, and for each key whose newest revision is a
- * put its word, its origin, and its older revisions. A key for which these are too narrow has an entry instead, and its word
- * is 0. The columns of origins, of older revisions and of entries are there from the first key on that needs them.
+ * A leaf of the {@link KeyTree}, which stores sorted keys in parallel arrays (columns). They hold each key's bytes, its end
+ * offset, its {@link KeyEntry#word()}, its {@link KeyEntry#origin()} and its {@link OlderRevisions}. A key that does not fit
+ * into these columns has a {@link KeyEntry} instead, and its word is 0. The columns of origins, older revisions and entries
+ * are allocated when a key first needs them.
  */
 final class Leaf extends Node {
 
@@ -43,7 +44,7 @@ final class Leaf extends Node {
     byte[] key(int i) {
         int from = start(i);
         if (i >= count || from > ends[i] || ends[i] > bytes.length) {
-            // An optimistic reader beside a writer; it discards what it read.
+            // Only an optimistic read that races with a write gets here, and its result is discarded.
             throw new IllegalStateException("no key at " + i);
         }
         return Arrays.copyOfRange(bytes, from, ends[i]);
@@ -86,7 +87,7 @@ final class Leaf extends Node {
         return KeyEntry.wordMain(word) <= revision || (column != null && column.liveAt(i, revision));
     }
 
-    /** What is known of a key; changes of it count when it is {@linkplain #set set}. */
+    /** Returns the entry of the key at position {@code i}. It may be a copy, so pass it to {@link #set} after changing it. */
     KeyEntry entry(int i) {
         if (words[i] != 0) {
             KeyEntry entry = new KeyEntry();
@@ -98,7 +99,7 @@ final class Leaf extends Node {
         }
         KeyEntry entry = entries == null ? null : entries[i];
         if (entry == null) {
-            // An optimistic reader beside a writer; it discards what it read.
+            // Only an optimistic read that races with a write gets here, and its result is discarded.
             throw new IllegalStateException("no entry at " + i);
         }
         return entry;
@@ -190,7 +191,7 @@ final class Leaf extends Node {
         }
     }
 
-    /** Whether each key's newest revision is a word, of that revision or before. */
+    /** Returns whether all keys are packed into the columns, and none has changed after {@code revision}. */
     boolean isWordsUpTo(long revision) {
         for (int i = 0; i < count; i++) {
             if (words[i] == 0 || KeyEntry.wordMain(words[i]) > revision) {
@@ -200,7 +201,7 @@ final class Leaf extends Node {
         return true;
     }
 
-    /** What {@link #saveColumns} takes. */
+    /** Returns an upper bound for the number of bytes that {@link #saveColumns} writes. */
     int columnBytes() {
         int olderBytes = older == null ? 0 : older.columnBytes(count);
         return 2 * Integer.BYTES + start(count) + count * (Integer.BYTES + 2 * Long.BYTES) + olderBytes + 2;
@@ -230,7 +231,7 @@ final class Leaf extends Node {
     static Leaf ofColumns(ByteBuffer source) {
         int count = source.getInt();
         int used = source.getInt();
-        // Keys that ascend are followed by none in between: no room to grow.
+        // No spare capacity is allocated: if keys are created in ascending order, none is inserted here later.
         Leaf leaf = new Leaf(used);
         source.get(leaf.bytes);
         source.asIntBuffer().get(leaf.ends, 0, count);
@@ -260,7 +261,8 @@ final class Leaf extends Node {
     Leaf splitAt(int position) {
         int from = start(position);
         int used = start(count);
-        // Where nothing moves, keys ascend, and the new leaf will be filled by others as long as these.
+        // If no key moves, keys are being added in ascending order, and the new leaf will probably need as many bytes
+        // as this one.
         Leaf right = new Leaf(position == count ? used : withRoom(used - from));
         right.take(this, position);
         if (older != null) {

@@ -4,8 +4,8 @@ import dev.quoin.mvcc.checksum.Mix128;
 import dev.quoin.mvcc.checksum.Sum128;
 
 /**
- * How many keys are alive, and a sum over them: key, revisions, version, and whether there is a lease. All of that the index
- * knows, so a key that is overwritten is taken out without its value. {@link KeyIndex} locks.
+ * The number of live keys, and a checksum of each one's name, revisions, version and lease flag. The index holds all of
+ * these, so an overwritten key is subtracted without reading its value. The lock of {@link KeyIndex} guards it.
  */
 final class LiveKeys {
 
@@ -22,13 +22,13 @@ final class LiveKeys {
         this.sum = new Sum128(high, low);
     }
 
-    /** A key is alive in this state. */
+    /** Adds a live key in the state that {@code entry} describes. */
     void add(byte[] key, KeyEntry entry) {
         sum.add(mixed(key, entry));
         count++;
     }
 
-    /** A key's state is about to change; nothing where it is dead. */
+    /** Subtracts a key before its entry changes. Does nothing if the key is not alive. */
     void remove(byte[] key, KeyEntry entry) {
         if (entry.live()) {
             sum.subtract(mixed(key, entry));

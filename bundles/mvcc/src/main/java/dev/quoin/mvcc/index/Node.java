@@ -24,7 +24,7 @@ abstract sealed class Node permits Leaf, Branch {
     /** Number of keys that are searched: entries of a leaf, separators of a branch. */
     abstract int keys();
 
-    /** A key: of a branch itself, of a leaf a copy. */
+    /** Returns the key at position {@code i}. A branch returns its own array, and a leaf returns a copy. */
     abstract byte[] key(int i);
 
     /** Compares the key at a position with another. */
@@ -63,7 +63,7 @@ abstract sealed class Node permits Leaf, Branch {
         return -low - 1;
     }
 
-    /** First position whose head is not below, or (where {@code after}) is above. */
+    /** Returns the first position whose head is at least {@code head}, or greater than it if {@code after} is set. */
     private int bound(int head, int from, int to, boolean after) {
         int low = from;
         int high = to;

@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class OlderRevisions {
 
-    /** Most of one key. One with more has a {@link KeyEntry}, which grows without moving the revisions of others. */
+    /**
+     * Maximum number of older revisions of one key. A key with more has a {@link KeyEntry}, which grows without moving the
+     * revisions of other keys.
+     */
     static final int KEY_MAX = 8;
 
-    /** A revision: main, sub, one bit for a tombstone, one for a lease. */
+    /** Each revision is packed into a long: the main revision, the sub revision, a tombstone bit and a lease bit. */
     private static final int MAIN_SHIFT = 18;
 
     private static final int SUB_SHIFT = 2;
@@ -64,7 +67,7 @@ final class OlderRevisions {
                 name, found >>> MAIN_SHIFT, (int) (found >>> SUB_SHIFT) & SUB_MASK, 0, 0, (found & LEASED) != 0);
     }
 
-    /** Adds what there is of a key to an entry that has nothing yet. */
+    /** Copies a key's older revisions into an empty entry. */
     void addTo(KeyEntry entry, int key) {
         int start = start(key);
         for (int i = start; i < start + counts[key]; i++) {
@@ -75,7 +78,7 @@ final class OlderRevisions {
         }
     }
 
-    /** Replaces what there is of a key by the older revisions of its entry, {@link #KEY_MAX} at most. */
+    /** Replaces a key's older revisions with those of {@code entry}, which may have at most {@link #KEY_MAX}. */
     void set(int key, KeyEntry entry) {
         int from = replace(key, entry.olderCount());
         for (int i = 0; i < counts[key]; i++) {
@@ -87,14 +90,14 @@ final class OlderRevisions {
         }
     }
 
-    /** Forgets those of a key; mostly there are none. */
+    /** Removes a key's older revisions, if it has any. */
     void clear(int key) {
         if (counts[key] > 0) {
             replace(key, 0);
         }
     }
 
-    /** Makes room for another number of a key's revisions, and tells where. */
+    /** Resizes a key's part of the array to {@code count} revisions, and returns the offset of that part. */
     private int replace(int key, int count) {
         int from = start(key);
         if (count == counts[key]) {
@@ -111,7 +114,7 @@ final class OlderRevisions {
         return from;
     }
 
-    /** A key was put in at a position; it has none. */
+    /** Records that a key without older revisions was inserted at this position. */
     void keyInserted(int key) {
         System.arraycopy(counts, key, counts, key + 1, counts.length - 1 - key);
         counts[key] = 0;
@@ -124,7 +127,7 @@ final class OlderRevisions {
         counts[counts.length - 1] = 0;
     }
 
-    /** Forgets those of all keys from a position on. */
+    /** Removes the older revisions of all keys at or after this position. */
     void truncate(int key) {
         used = start(key);
         Arrays.fill(counts, key, counts.length, (byte) 0);
@@ -135,14 +138,14 @@ final class OlderRevisions {
         return keys + used * Long.BYTES;
     }
 
-    /** Writes for each key how many there are, and then all. */
+    /** Writes the number of older revisions of each key, and then all the revisions. */
     void save(ByteBuffer target, int keys) {
         target.put(counts, 0, keys);
         target.asLongBuffer().put(revisions, 0, used);
         target.position(target.position() + used * Long.BYTES);
     }
 
-    /** What {@link #save} wrote. */
+    /** Reads the revisions that {@link #save} wrote. */
     static OlderRevisions of(ByteBuffer source, int keys) {
         OlderRevisions older = new OlderRevisions();
         source.get(older.counts, 0, keys);

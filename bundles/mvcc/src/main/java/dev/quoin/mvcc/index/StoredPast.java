@@ -2,18 +2,18 @@ package dev.quoin.mvcc.index;
 
 import dev.quoin.api.backend.BackendException;
 
-/** What stored records say of their keys' past, which the index keeps for the newest revision of a key only. */
+/** Looks up a put's create revision and version in the store. The index holds them only for the newest revision of a key. */
 @FunctionalInterface
 public interface StoredPast {
 
-    /** What the record of a put says. */
+    /** Returns the create revision and version in the record of the put at this revision. */
     Origin of(long main, int sub) throws BackendException;
 
     /**
-     * Where a key came from.
+     * The create revision and version of a key at one of its puts.
      *
-     * @param created main revision of its creation
-     * @param version number of changes since
+     * @param created the main revision that created the key
+     * @param version the number of puts since then, including the first
      */
     record Origin(long created, long version) {}
 }

@@ -42,7 +42,7 @@ final class ExpirySpread {
             if (inWindow <= TARGET_RATE) {
                 continue;
             }
-            // A lease that lies ahead of the window's start needs that much less.
+            // The delay is reduced by the time that the lease already expires after the window's start.
             long delay = SECOND_MICROS * inWindow / TARGET_RATE - (expiry - windowStart);
             windowEnd = windowStart + delay;
             lease.restart(nowMicros, extendMicros + delay);

@@ -59,7 +59,7 @@ final class HeldLease {
         }
     }
 
-    /** A copy, in no order. */
+    /** Returns an unordered copy of the attached keys. */
     List<ByteString> keys() {
         return new ArrayList<>(keys);
     }
@@ -74,7 +74,7 @@ final class HeldLease {
         expiryMicros = nowMicros + ttlSeconds * MICROS_PER_SECOND;
     }
 
-    /** Gives the lease its time, and some on top, from now on. */
+    /** Sets the expiry to {@link #startSeconds()} plus {@code extendMicros} from now. */
     void restart(long nowMicros, long extendMicros) {
         expiryMicros = nowMicros + extendMicros + startSeconds() * MICROS_PER_SECOND;
     }

@@ -4,7 +4,7 @@ import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Histogram;
 import dev.quoin.api.metrics.Meters;
 
-/** What is counted about leases, under etcd's names. */
+/** The metrics of leases, under etcd's names. */
 final class LeaseMeters {
 
     private static final int TTL_BUCKETS = 24;

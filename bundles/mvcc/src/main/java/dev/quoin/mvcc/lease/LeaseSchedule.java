@@ -7,11 +7,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When to look at which lease next.
+ * Orders leases by the time at which each must next be checked.
  *
- * <p>Invariant: a lease has at most one entry, so the schedule is never larger than the table. An entry may be earlier
- * than what it stands for (renewing a lease does not touch it); the caller that takes a due entry checks the lease
- * itself, and reschedules it if it was renewed.
+ * <p>Invariant: a lease has at most one entry, so the schedule is never larger than the table. An entry may be due too
+ * early, because a renewal does not postpone it. The caller therefore checks the lease itself, and reschedules it if it was
+ * renewed.
  */
 final class LeaseSchedule {
 

@@ -162,10 +162,10 @@ public final class LeaseTable implements Lessor {
     }
 
     /**
-     * Hangs a key on a lease, and takes it off the one it hung on before.
+     * Attaches a key to a lease, and detaches it from its previous lease.
      *
-     * @param id 0 for none
-     * @return false where there is no such lease; the key then hangs on none
+     * @param id the lease's ID, or 0 for no lease
+     * @return false if there is no such lease; the key then has no lease
      */
     public synchronized boolean attach(long id, ByteString key) {
         detach(key);
@@ -182,7 +182,7 @@ public final class LeaseTable implements Lessor {
         return true;
     }
 
-    /** Takes a key off its lease, if it hangs on one. */
+    /** Detaches a key from its lease, if it has one. */
     public void detach(ByteString key) {
         if (!holders.containsKey(key)) {
             return;
@@ -201,7 +201,7 @@ public final class LeaseTable implements Lessor {
         return heapBytes.get();
     }
 
-    /** The lease that a key hangs on, or 0. */
+    /** Returns the ID of the lease that a key is attached to, or 0. */
     public long leaseOf(ByteString key) {
         HeldLease lease = holders.get(key);
         return lease == null ? 0 : lease.id;
@@ -220,7 +220,7 @@ public final class LeaseTable implements Lessor {
         long before = lease.expiryMicros;
         lease.renew(now);
         if (lease.expiryMicros < before) {
-            // The extension that a new primary gave is gone.
+            // The renewal has dropped the extension that a new primary gave, so the lease expires earlier.
             expiries.enter(id, lease.expiryMicros);
         }
         meters.renewed.increment();
@@ -253,7 +253,10 @@ public final class LeaseTable implements Lessor {
         return keys;
     }
 
-    /** Never with the lock, which each put with a lease needs: a hundred thousand keys take a tenth of a second. */
+    /**
+     * Sorts keys. Do not hold the table's lock, which every put with a lease needs: sorting 100,000 keys takes a tenth of a
+     * second.
+     */
     private static void sort(List<ByteString> keys) {
         keys.sort(ByteString.unsignedLexicographicalComparator());
     }
@@ -354,7 +357,7 @@ public final class LeaseTable implements Lessor {
         scheduleCheckpoint(lease, now);
     }
 
-    /** Only what would start with more than one interval is worth a checkpoint. */
+    /** Schedules a checkpoint only if a new primary would give the lease more time than one checkpoint interval. */
     private void scheduleCheckpoint(HeldLease lease, long now) {
         if (lease.startSeconds() > CHECKPOINT_SECONDS) {
             checkpoints.enter(lease.id, now + CHECKPOINT_SECONDS * MICROS_PER_SECOND);

@@ -1,8 +1,8 @@
 /**
- * Leases: keys that go when their owner stops renewing.
+ * Leases, whose keys are deleted when their owner stops renewing them.
  *
- * <p>What is replicated (grant, revoke, checkpoint, which key hangs on which lease) is the same on every member. When a
- * lease expires is known to the primary alone, the member that leads; it proposes the revocation.
+ * <p>Grants, revocations, checkpoints and the attachment of keys are replicated, and are the same on every member. Only the
+ * primary, which is the Raft leader, knows when a lease expires, and it proposes the revocation.
  */
 @NullMarked
 package dev.quoin.mvcc.lease;

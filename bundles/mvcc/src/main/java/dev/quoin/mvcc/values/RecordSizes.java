@@ -16,7 +16,10 @@ public final class RecordSizes {
     /** What {@link #get} says of a key-value whose size is not here. */
     public static final int UNKNOWN = -1;
 
-    /** Smaller ones change more often and cost less to read; they would only displace the others. */
+    /**
+     * Sizes below this are not cached. Small key-values change more often and cost less to read, and would only displace the
+     * large ones.
+     */
     private static final int BYTES_MIN = 512;
 
     private static final int SIZE_BITS = 24;

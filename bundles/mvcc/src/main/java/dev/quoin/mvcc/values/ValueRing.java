@@ -36,12 +36,12 @@ public final class ValueRing {
     private final IntFunction<ByteBuffer> allocator;
     private final long[] slots;
 
-    /** Where the next record goes. 0 means nowhere in the table, so the first record lies behind it. */
+    /** The address of the next record. It starts above 0, because 0 marks an empty slot in the table. */
     private long tail = Long.BYTES;
 
     private long lastRecord;
 
-    /** Slabs that can be had; fewer than wished for where the process has no more direct memory. */
+    /** Number of slabs that may be allocated. It is lowered when the process runs out of direct memory. */
     private int slabsUsable;
 
     private volatile long floor;
@@ -139,7 +139,7 @@ public final class ValueRing {
         return address < floor ? null : new Copy(bytes, (head & TOMBSTONE) != 0, (head & LAST) != 0);
     }
 
-    /** How many records it can find at most; a power of two. */
+    /** Returns the number of slots in the address table, which is a power of two and limits how many records can be found. */
     public int slotCount() {
         return slots.length;
     }
@@ -157,7 +157,10 @@ public final class ValueRing {
         return (int) (address / slabBytes % slabs.length);
     }
 
-    /** Goes on in the slab that the tail has come to, or in the first one where that cannot be had; null without any. */
+    /**
+     * Returns the slab at the tail, after invalidating its old records. If that slab cannot be allocated, the tail wraps to
+     * the first slab. Returns null if no slab could be allocated at all.
+     */
     private @Nullable ByteBuffer enter() {
         if (slabs[slabIndex(tail)] == null && !allocate(slabIndex(tail))) {
             if (slabsUsable == 0) {

@@ -26,12 +26,12 @@ final class CatchUp {
     /** Watchers that are served by one read, as in etcd. */
     static final int WATCHERS_MAX = 512;
 
-    /** Events after which a round ends with its revision. */
+    /** Number of events after which a round ends, as soon as the current revision is complete. */
     static final int EVENTS_MAX = 1000;
 
     /**
-     * Bytes of events after which a round ends with its revision. A response with what was there before as well stays
-     * below the 4 MiB that gRPC clients accept by default.
+     * Bytes of events after which a round ends, as soon as the current revision is complete. This leaves room for previous
+     * values within the 4 MiB that gRPC clients accept by default.
      */
     static final long BYTES_MAX = 1 << 20;
 
@@ -56,7 +56,7 @@ final class CatchUp {
     /** The revision whose failure was logged last, so that clients that keep asking for it do not flood the log. */
     private long loggedRevision;
 
-    /** Tests lower it. */
+    /** The limit in force, which is {@link #REVISION_BYTES_MAX} except in tests. */
     long revisionBytesMax = REVISION_BYTES_MAX;
 
     CatchUp(WatchHub hub, History history) {
@@ -75,7 +75,7 @@ final class CatchUp {
         }
     }
 
-    /** With the hub's lock held. */
+    /** Wakes the worker if a watcher is waiting. The caller must hold the hub's lock. */
     void wakeIfWaiting() {
         if (worker != null && hub.hasWork()) {
             worker.wake();
@@ -261,7 +261,10 @@ final class CatchUp {
         return putOff;
     }
 
-    /** To the client the revision is compacted: it lists the keys again and watches from there, as it would then. */
+    /**
+     * Cancels a watcher whose next revision does not fit into memory. It is reported as compacted, so that the client lists
+     * the keys again and watches from there.
+     */
     private void endAsTooLarge(Watcher watcher, long revision) {
         LOGGER.atWarn()
                 .addKeyValue("revision", revision)
@@ -277,7 +280,8 @@ final class CatchUp {
             Selections lastStep = null;
             for (int i = 0; i < chunk.size(); i++) {
                 Watcher watcher = chunk.get(i);
-                // Cancelled meanwhile; or what was read may have lost events to a compaction meanwhile.
+                // Since the read, the watcher may have been cancelled, or a compaction may have removed events that it
+                // needs.
                 if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
                     continue;
                 }
@@ -304,7 +308,10 @@ final class CatchUp {
         hub.move(watcher, watcher.next > hub.current() ? Watcher.State.SYNCED : Watcher.State.WAITING);
     }
 
-    /** The last published revisions from where a watcher stands; null where they are not in memory, or too much. */
+    /**
+     * Returns the revisions from the watcher's next one to the last published one, or null if they are not in memory or
+     * exceed one batch.
+     */
     private @Nullable Selections lastStep(Watcher watcher, @Nullable Selections former) {
         if (former != null && former.from() <= watcher.next) {
             return former;

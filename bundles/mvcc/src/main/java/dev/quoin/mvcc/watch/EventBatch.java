@@ -43,7 +43,7 @@ public final class EventBatch {
         this.sink = sink;
     }
 
-    /** One that keeps nothing and is never full: it passes each event on. */
+    /** Returns a batch that passes each event to {@code sink} instead of keeping it, and so is never full. */
     static EventBatch passing(Consumer<Event> sink) {
         return new EventBatch(Integer.MAX_VALUE, Long.MAX_VALUE, sink);
     }
@@ -53,7 +53,7 @@ public final class EventBatch {
         return bytes + events * EVENT_BYTES;
     }
 
-    /** Adds an event; where it begins another revision the batch was not {@link #full}. */
+    /** Adds an event. The caller must not begin another revision once the batch is {@link #full}. */
     public void add(Event event) {
         if (sink != null) {
             sink.accept(event);

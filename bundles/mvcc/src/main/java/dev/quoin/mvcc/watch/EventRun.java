@@ -42,7 +42,7 @@ final class EventRun {
         return upTo;
     }
 
-    /** The event as a filter of watcher sees it, or null where it leaves it out. */
+    /** Returns an event, with its previous value if the filter asks for that, or null if the filter excludes the event. */
     @Nullable
     Event event(int index, WatchFilter filter) {
         Event event = events.get(index);
@@ -53,8 +53,9 @@ final class EventRun {
     }
 
     /**
-     * What a watcher of a range that has seen everything below {@code fromRevision} is to see next; may be empty. Previous values
-     * can make that much larger than the run, so that it may end before the run does, or even before its first revision.
+     * Selects the events from {@code fromRevision} on that match a range and a filter; there may be none. Previous values
+     * can make the selection much larger than the run, so it may end before the run does, or even before the run's first
+     * revision.
      */
     Selected select(WatchRange range, WatchFilter filter, long fromRevision) {
         EventBatch eventBatch =

@@ -91,7 +91,7 @@ final class HubStream implements WatchStream {
             }
             Watcher watcher = watchers.get(watchId);
             if (watcher != null && watcher.state == Watcher.State.SYNCED && hub.current() >= watcher.progressFloor) {
-                // A refused one is simply dropped: it says nothing that is lost.
+                // A refused progress notification is not repeated, since no event is lost with it.
                 listener.offer(watchId, hub.progress());
             }
         } finally {

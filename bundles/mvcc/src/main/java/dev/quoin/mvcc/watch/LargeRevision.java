@@ -27,12 +27,12 @@ final class LargeRevision {
 
     private record Wanted(WatchRange range, WatchFilter filter) {}
 
-    /** The watchers that want the same. */
+    /** The watchers that have the same range and filter. */
     static final class Group {
         final List<Watcher> watchers = new ArrayList<>();
         private final Wanted wanted;
 
-        /** Null once it is put off or too large. */
+        /** The encoded events, or null once the group is deferred to another pass, is too large, or has been served. */
         EncodedEvents.@Nullable Builder events = new EncodedEvents.Builder();
 
         boolean tooLarge;

@@ -45,8 +45,8 @@ final class Publication {
     }
 
     /**
-     * What watchers of a filter see of some of the changes, or null where they leave all of them out. With previous values it is
-     * incomplete where the publication is {@link #exhausted} afterwards.
+     * Returns the given changes as a filter selects them, or null if it excludes them all. If the filter asks for previous
+     * values, the result may be incomplete when {@link #exhausted} is true afterwards.
      */
     @Nullable
     SharedEvents events(BitSet changes, WatchFilter filter) {

@@ -6,10 +6,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups by range, to be asked which ranges hold a key: a treap ordered by (start, end) in which each node knows the
- * greatest end below it. Insertion and removal take logarithmic time, a question logarithmic time for each answer.
+ * An interval tree that finds the watcher groups whose range contains a key. It is a treap ordered by (start, end), in which
+ * each node holds the greatest end in its subtree. Insertion and removal take logarithmic time, and so does a query for each
+ * group that it finds.
  *
- * <p>An end of null is beyond all keys.
+ * <p>A null end means no upper bound.
  */
 final class RangeTree {
 
@@ -35,7 +36,7 @@ final class RangeTree {
         }
     }
 
-    /** Fixed, so that the same calls build the same tree. */
+    /** The seed is fixed, so that the same calls build the same tree. */
     private final SplittableRandom priorities = new SplittableRandom(42);
 
     private @Nullable Node root;
@@ -44,7 +45,7 @@ final class RangeTree {
         return root == null;
     }
 
-    /** Adds a group; none of the same range may be there. */
+    /** Adds a group. The tree must not contain another group with the same range. */
     void add(WatcherGroup group) {
         root = insert(root, new Node(group, priorities.nextInt()));
     }

@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What watchers see of a run of revisions, made once for all that want the same. Used by one thread. */
+/**
+ * Selects the events of an {@link EventRun} for watchers, once for all watchers that want the same events. It is not
+ * thread-safe.
+ */
 final class Selections {
 
     private record Wanted(WatchRange range, WatchFilter filter, long next) {}

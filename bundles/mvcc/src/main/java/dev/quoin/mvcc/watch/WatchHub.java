@@ -57,7 +57,7 @@ public final class WatchHub implements AutoCloseable {
     private int unsynced;
     private boolean closed;
 
-    /** The store must be at rest until the constructor returns. */
+    /** Creates a hub. The store must not be written until the constructor returns. */
     public WatchHub(History history, Meters meters) {
         this.history = history;
         this.meters = new WatchMeters(meters);
@@ -186,7 +186,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** Offers a batch to a group; those that refuse leave it. */
+    /** Offers a batch to a group of watchers. A watcher whose listener refuses it is removed from the group. */
     private int offer(List<Watcher> group, SharedEvents batch, long revision) {
         int taken = 0;
         for (int i = group.size() - 1; i >= 0; i--) {
@@ -217,7 +217,7 @@ public final class WatchHub implements AutoCloseable {
         return catchUp;
     }
 
-    // For streams and for catching up; all but lock() only with the lock held.
+    // HubStream and CatchUp call the methods below. All except lock() require the lock.
 
     void lock() {
         lock.lock();
@@ -243,7 +243,7 @@ public final class WatchHub implements AutoCloseable {
         return closed;
     }
 
-    /** An empty batch that says "everything up to now". */
+    /** Returns a progress notification: an empty batch at the last published revision. */
     SharedEvents progress() {
         return new SharedEvents(current, List.of());
     }
@@ -313,8 +313,8 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /**
-     * Takes waiting watchers that stand near the one that waits longest, so that one read serves all of them and no
-     * watcher has to wait for the one that is furthest behind.
+     * Takes the watcher that has waited longest, and others whose next revision is near its own. One read then serves them
+     * all, and no watcher has to wait for the one that is furthest behind.
      */
     List<Watcher> take(int limit, long nearRevisions) {
         List<Watcher> taken = new ArrayList<>();

@@ -5,7 +5,10 @@ import dev.quoin.api.mvcc.WatchSpec;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a watcher: one key, or from {@code key} up to the exclusive {@code end} (null in the last case: no end). */
+/**
+ * The keys of a watcher: a single key, or the range from {@code key} up to the exclusive {@code end}. A range with a null
+ * end has no upper bound.
+ */
 record WatchRange(ByteString key, @Nullable ByteString end, boolean single) {
 
     static WatchRange of(WatchSpec spec) {

@@ -14,7 +14,10 @@ public final class ThreadWorkers implements Workers {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadWorkers.class);
 
-    /** A step is a batch of a compaction, or a piece of what a watcher missed. */
+    /**
+     * Longest time that closing waits for the current step, which is a batch of a compaction or a round of catching up
+     * watchers.
+     */
     private static final long CLOSE_MILLIS_MAX = 500;
 
     @Override

@@ -15,7 +15,7 @@ public final class EventLoop {
         this.mailbox = new Mailbox(executor);
     }
 
-    /** Runs a task on the loop: at once where the caller is on it, else soon; any thread. */
+    /** Runs a task at once if the caller is on the loop, and otherwise queues it there. Any thread may call it. */
     public void run(Runnable task) {
         if (executor.inEventLoop()) {
             task.run();
@@ -24,19 +24,22 @@ public final class EventLoop {
         }
     }
 
-    /** Has a task run on the loop soon, after the caller has returned; any thread. */
+    /** Queues a task on the loop, even if the caller is on it. Any thread may call it. */
     public void later(Runnable task) {
         mailbox.put(task);
     }
 
-    /** Has a task run on the loop again and again until it is cancelled or the loop ends. */
+    /** Runs a task periodically on the loop, until the timer is cancelled or the loop ends. */
     public Timer every(long millis, Runnable task) {
         var scheduled =
                 executor.scheduleWithFixedDelay(() -> Mailbox.runLogged(task), millis, millis, TimeUnit.MILLISECONDS);
         return () -> scheduled.cancel(false);
     }
 
-    /** Has a task run on the loop after a time; never where the loop ends first, or has no timers. Any thread. */
+    /**
+     * Runs a task on the loop after a delay. The task is dropped if the loop ends first or does not support timers. Any
+     * thread may call it.
+     */
     public Timer after(long millis, Runnable task) {
         try {
             var scheduled = executor.schedule(() -> Mailbox.runLogged(task), millis, TimeUnit.MILLISECONDS);

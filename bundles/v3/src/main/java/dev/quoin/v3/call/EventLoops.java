@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Finds what belongs to the event loop that the caller runs on. Kept here and not with the thread, so that nothing of this
- * bundle stays behind in the endpoint's threads when the bundle is updated.
+ * Holds one value for each event loop. It is not a thread-local variable, so that no object of this bundle stays in the
+ * endpoint's threads when the bundle is updated.
  *
- * @param <T> what there is one of for each loop
+ * @param <T> the type of the value
  */
 public final class EventLoops<T> {
 
@@ -24,7 +24,7 @@ public final class EventLoops<T> {
         this.factory = factory;
     }
 
-    /** What belongs to the current thread's loop. */
+    /** Returns the value for the current thread's event loop. */
     public T current() {
         EventExecutor executor = ThreadExecutorMap.currentExecutor();
         // A transport without event loops (in-process) runs calls on threads of its own.

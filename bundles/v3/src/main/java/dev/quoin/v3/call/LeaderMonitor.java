@@ -7,10 +7,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the streams of one event loop that require a leader once there has been none for long. More patient than the check
- * at a call's start, as in etcd: streams that come back cost more than requests that are refused.
+ * Ends the streams of one event loop that require a leader, after three election timeouts without one. A new call is refused
+ * at once, but open streams get this grace period, as in etcd, because reopening them is expensive.
  *
- * <p>Used on its loop only. One timer for all streams, and none while there is no such stream.
+ * <p>It is confined to its event loop. All streams share one timer, which runs only while there is such a stream.
  */
 public final class LeaderMonitor {
 

@@ -27,7 +27,10 @@ public final class Mailbox {
         this.executor = executor;
     }
 
-    /** Has a task run on the loop; any thread. Where the loop has ended, so has the task's connection: it is dropped. */
+    /**
+     * Queues a task on the loop, from any thread. If the loop has ended, the task is dropped, because its connection is
+     * closed too.
+     */
     public void put(Runnable task) {
         Node node;
         do {

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The member behind the services, which comes and goes while calls are made. */
+/** Holds the {@link Member} that the gRPC services call. The member may be bound or unbound while calls are in progress. */
 @Component(service = MemberSlot.class)
 public final class MemberSlot {
 
@@ -22,7 +22,7 @@ public final class MemberSlot {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Absence absence;
 
-    /** Takes a member. */
+    /** Binds the member that serves new calls. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -32,7 +32,7 @@ public final class MemberSlot {
         member = arrived;
     }
 
-    /** Lets a member go, unless another has taken its place. */
+    /** Unbinds a member, unless another has already replaced it. */
     public void clear(Member gone) {
         if (member == gone) {
             member = null;
@@ -49,10 +49,14 @@ public final class MemberSlot {
         return new ReadinessGate(this::get, () -> absence);
     }
 
-    /** The member for a call; {@code requireLeader} as the caller asked. */
+    /**
+     * Returns the member that is to serve a call.
+     *
+     * @throws MemberException if no member is serving, or if {@code requireLeader} is set and it has no leader
+     */
     public Member require(boolean requireLeader) throws MemberException {
         Member present = member;
-        // Not "no leader", on which Go clients cancel their watches for good.
+        // The error must not be "no leader", on which Go clients cancel their watches permanently.
         if (present == null || !present.serving()) {
             throw stopped();
         }

@@ -23,7 +23,7 @@ public final class MessageWriter {
     /** Bytes in one buffer, and bytes that may wait in the transport before the call is not ready. */
     private static final int PART_BYTES = 64 << 10;
 
-    /** A flag for compression and the length. */
+    /** Size of gRPC's message prefix: a compression flag and the message's length. */
     private static final int PREFIX_BYTES = 5;
 
     private static final Class<?> CALL = callClass();
@@ -39,7 +39,7 @@ public final class MessageWriter {
     private ByteString pending;
     private long left;
 
-    /** Begins a message of a length, on a call that is {@link #supported} and whose headers are sent. */
+    /** Begins a message of {@code length} bytes. The call must be {@link #supported}, and its headers must have been sent. */
     public MessageWriter(ServerCall<?, ?> call, int length) {
         this.call = call;
         this.stream = (AbstractServerStream) get(STREAM, transportCall(call));
@@ -61,7 +61,10 @@ public final class MessageWriter {
         return CALL.isInstance(own) && get(STREAM, own) instanceof AbstractServerStream;
     }
 
-    /** The endpoint's wrapper, whose class is private to its bundle, supplies it. */
+    /**
+     * Returns grpc-java's own call object. The endpoint wraps it in a class that is private to that bundle, and exposes it
+     * as a {@link Supplier}.
+     */
     private static Object transportCall(ServerCall<?, ?> call) {
         return call instanceof Supplier<?> wrapper ? wrapper.get() : call;
     }
@@ -79,7 +82,7 @@ public final class MessageWriter {
         pending = pending.concat(bytes);
     }
 
-    /** Writes while the call is ready; true where all bytes that were added are written. */
+    /** Writes while the call is ready, and returns whether all added bytes have been written. */
     public boolean write() {
         while (!pending.isEmpty() && call.isReady()) {
             int size = Math.min(PART_BYTES, pending.size());

@@ -14,15 +14,18 @@ final class PieceFlow<T> implements Reply<T> {
     /** Bytes that may wait in the transport when the next piece is asked for. */
     static final int READY_BYTES = 128 << 10;
 
-    /** What a piece is taken to need until it has come: most have a quarter of this, and a large value comes whole. */
+    /**
+     * Memory reserved for a piece until its size is known. Most pieces need a quarter of this, but a large value is not
+     * split and may need more.
+     */
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** Where the pieces go. */
+    /** Receives the pieces of a response and writes them to the call. */
     interface Sink<T> {
         /** Takes a piece, and returns its size. */
         int add(T piece);
 
-        /** Writes while the call is ready; true where nothing is left of the pieces so far. */
+        /** Writes while the call is ready, and returns whether all added pieces have been written. */
         boolean write();
 
         /** The most bytes that the next piece can have. */
@@ -30,7 +33,10 @@ final class PieceFlow<T> implements Reply<T> {
             return Long.MAX_VALUE;
         }
 
-        /** What all pieces are charged together, if the sink keeps them until the last has come; else 0. */
+        /**
+         * Returns the bytes to charge for the whole response if the sink keeps all pieces until the last arrives, and
+         * otherwise 0.
+         */
         default long keptBytes() {
             return 0;
         }
@@ -81,7 +87,7 @@ final class PieceFlow<T> implements Reply<T> {
         call.loop.later(() -> call.end(Statuses.of(failure)));
     }
 
-    /** The connection takes more. */
+    /** Continues to write. It is called when a piece has arrived or the connection accepts data again. */
     void ready() {
         if (!writing || closed) {
             return;

@@ -19,7 +19,7 @@ import java.io.InputStream;
  */
 final class RequestMarshaller<T extends Message> implements MethodDescriptor.PrototypeMarshaller<T> {
 
-    /** Messages within messages; a transaction within a transaction counts twice. */
+    /** Maximum nesting depth of protobuf messages. Each nested transaction takes two levels. */
     private static final int NESTING_MAX = 512;
 
     private final T prototype;

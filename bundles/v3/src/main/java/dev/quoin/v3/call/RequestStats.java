@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * etcd's line about one call: as a warning where it took longer than {@code --warning-unary-request-duration} (from level 3.5
- * on), else for debugging.
+ * Logs etcd's statistics line for a call. From level 3.5 on it is a warning if the call took longer than
+ * {@code --warning-unary-request-duration}; otherwise it is a debug message.
  */
 final class RequestStats {
 

@@ -117,7 +117,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         }
     }
 
-    /** The member no longer holds the request. Any thread. */
+    /** Releases the member's hold on the request's memory charge. Any thread may call it, also repeatedly. */
     final void answered() {
         synchronized (this) {
             if (answered) {
@@ -136,7 +136,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     }
 
-    /** For the response until the endpoint has it. Any thread. */
+    /** Returns the charge that covers the response until it is handed to the endpoint. Any thread may call it. */
     final Charge responseMemory() {
         Charge open;
         boolean over;
@@ -153,7 +153,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         return open;
     }
 
-    /** Longest response that is built whole where it could also go in pieces. */
+    /** Returns the size above which a response is sent in pieces, if that is possible. */
     final long wholeBytesMax() {
         return Math.min(WHOLE_BYTES_MAX, memory.budget().limit() / 16);
     }
@@ -163,7 +163,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         return memory.child(Charge.Kind.WAITING);
     }
 
-    /** Runs a step on the loop as soon as the response has so many bytes, unless the call ends first. */
+    /** Runs a step on the loop once the budget has granted {@code bytes} for the response, unless the call ends first. */
     final void whenCharged(long bytes, Runnable step) {
         Charge open = responseMemory();
         open.set(0);
@@ -189,7 +189,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         return begun;
     }
 
-    /** Runs a step of this call. Where it throws, this call ends and no other. */
+    /** Runs a step of this call. If the step throws, only this call is reset. */
     final void guarded(Runnable step) {
         try {
             step.run();

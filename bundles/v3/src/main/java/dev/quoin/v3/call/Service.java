@@ -31,7 +31,7 @@ public final class Service {
         return add(method, prototype, new StreamHandler<>(slot, loops, opening));
     }
 
-    /** Adds any method. */
+    /** Adds a method with its own call handler. */
     public <Q extends Message, R> Service add(
             MethodDescriptor<Q, R> method, Q prototype, ServerCallHandler<Q, R> handler) {
         definition.addMethod(
@@ -41,7 +41,7 @@ public final class Service {
         return this;
     }
 
-    /** The service. */
+    /** Returns the service definition with all added methods. */
     public ServerServiceDefinition build() {
         return definition.build();
     }

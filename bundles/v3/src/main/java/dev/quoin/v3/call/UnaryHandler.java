@@ -118,7 +118,8 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             }
             int bytes = message.getSerializedSize();
             Charge memory = responseMemory();
-            // The outcome of a write cannot be asked for again. The member has asked for the memory of any large one.
+            // A write's response is never refused, because the client cannot ask for it again. The member has already
+            // reserved memory for a large one.
             if (bytes <= MemoryBudget.SMALL_BYTES || mayWrite(message) || !memory.couldHold(charge(bytes))) {
                 memory.set(Math.max(memory.bytes(), charge(bytes)));
             } else if (charge(bytes) > memory.bytes() && !memory.trySet(charge(bytes))) {
@@ -128,7 +129,10 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             sendCharged(response, message);
         }
 
-        /** For a read that the member has answered without asking for memory: a list of leases, a role. */
+        /**
+         * Sends a response once there is memory for it. This serves reads that the member answers without reserving memory,
+         * such as a list of leases or a role.
+         */
         private void sendLater(R response, MessageLite message) {
             int bytes = message.getSerializedSize();
             Charge waiting = waitingMemory();

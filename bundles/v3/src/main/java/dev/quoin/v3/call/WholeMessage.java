@@ -13,10 +13,10 @@ import java.util.Objects;
 
 /** Joins the pieces of a response for a caller in this process, which takes only whole messages. On the call's event loop. */
 final class WholeMessage<R> implements PieceFlow.Sink<ByteString> {
-    /** The JSON gateway makes text of this much of a response at a time, which takes four times as much. */
+    /** The JSON gateway converts at most this many bytes of a response at a time. The text is charged at four times that size. */
     private static final long PRINTED_BYTES_MAX = 2 << 20;
 
-    /** Above what a request may nest. */
+    /** Maximum nesting depth of a response. It exceeds the limit for requests, so that every response can be parsed. */
     private static final int NESTING_MAX = 1024;
 
     private final ServerCall<?, R> call;
@@ -31,7 +31,7 @@ final class WholeMessage<R> implements PieceFlow.Sink<ByteString> {
         this.keptBytes = keptBytes;
     }
 
-    /** What a response is charged that takes so much heap, with what its caller will need to pass it on. */
+    /** Returns the charge for a response that takes {@code bytes} of heap, including the memory for converting it to JSON. */
     static long charge(long bytes) {
         return bytes + 4 * Math.min(bytes, PRINTED_BYTES_MAX);
     }

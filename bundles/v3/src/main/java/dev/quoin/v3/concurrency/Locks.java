@@ -20,7 +20,7 @@ public final class Locks {
 
     private Locks() {}
 
-    /** The service. */
+    /** Returns the definition of the Lock service. */
     public static ServerServiceDefinition service(MemberSlot slot) {
         return new Service(LockGrpc.SERVICE_NAME, slot)
                 .add(LockGrpc.getLockMethod(), LockRequest.getDefaultInstance(), SessionCall.unary(slot, Locks::lock))

@@ -75,7 +75,7 @@ final class ObserveCall extends SessionCall<LeaderRequest, LeaderResponse> imple
                 announce(session, latest, latest.getModRevision());
             }
             if (latest == null) {
-                // Deleted, or the history was compacted.
+                // The leader's key was deleted, or the history was compacted.
                 findLeader(session, queue);
             } else {
                 follow(session, queue, latest, latest.getModRevision());

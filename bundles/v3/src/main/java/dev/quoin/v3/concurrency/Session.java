@@ -50,7 +50,7 @@ final class Session {
     private final Charge memory;
     private final LoginTimer login;
 
-    /** For the largest key-value that the call has read: it keeps the leader's. */
+    /** Covers the largest key-value that the call has read, because the call keeps the leader's key-value. */
     private final Charge read;
 
     private @Nullable CompletableFuture<?> waiting;

@@ -15,15 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The channel among the services while the member serves. It is put there by a thread of its own: components that wait for
- * it are activated by the thread that brings it, may ask the member at once, and would wait for ever on one of the member's
- * own threads. It is taken away while the member still answers.
+ * Registers the in-process channel as an OSGi service while the member serves, and unregisters it while the member still
+ * answers.
+ *
+ * <p>Registration runs on a separate thread. The registering thread activates the components that wait for the channel, and
+ * they may call the member at once, which would deadlock on one of the member's own threads.
  */
 final class ChannelOffer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelOffer.class);
     private static final int WITHDRAW_SECONDS_MAX = 5;
     private static final int IDLE_SECONDS = 1;
-    /** One that puts it there and one that takes it away, for each time the member comes and goes. */
+    /** Capacity of the worker's queue. Each start and each stop of the member adds one task. */
     private static final int TASKS_MAX = 1024;
 
     private final Supplier<InProcessApi> opener;
@@ -32,12 +34,12 @@ final class ChannelOffer implements AutoCloseable {
     private boolean wanted;
     private boolean open;
     private boolean closed;
-    /** Belongs to the worker. */
+    /** Only the worker thread uses this field. */
     private @Nullable InProcessApi api;
 
     private @Nullable Runnable withdrawal;
 
-    /** @param registry puts a channel among the services; what it returns takes it away */
+    /** @param registry registers a channel as a service, and returns the action that unregisters it */
     ChannelOffer(Supplier<InProcessApi> opener, Function<Channel, Runnable> registry) {
         this.opener = opener;
         this.registry = registry;
@@ -51,13 +53,13 @@ final class ChannelOffer implements AutoCloseable {
         worker.allowCoreThreadTimeOut(true);
     }
 
-    /** Says that the channel's services are there. */
+    /** Signals that the gRPC services are bound, so that the channel may be registered. */
     synchronized void open() {
         open = true;
         offerIfDue();
     }
 
-    /** Offers a channel soon, but not before {@link #open}; never again after {@link #close}. */
+    /** Registers the channel asynchronously, once {@link #open} has been called. Does nothing after {@link #close}. */
     synchronized void begin() {
         wanted = true;
         offerIfDue();

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * would outlive the bundle.
  */
 final class InProcessConnection implements AutoCloseable {
-    /** Threads that run what callers do when answers come. A caller that blocks there holds up the others. */
+    /** Number of threads that run the callers' response callbacks. A callback that blocks delays those of other callers. */
     private static final int CALLBACK_THREADS = 4;
 
     private static final int CALLBACK_IDLE_SECONDS = 10;

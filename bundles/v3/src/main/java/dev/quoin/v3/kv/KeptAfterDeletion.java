@@ -11,12 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a put that keeps the value or the lease of a key which a deletion "from the key on" (end 0x00), earlier on the same
- * path through the transaction, takes away.
+ * Refuses a put with {@code ignore_value} or {@code ignore_lease} if an open-ended deletion (range end 0x00) removes its key
+ * earlier on the same path through the transaction.
  *
- * <p>{@link TxnOverlaps} does not see such a deletion. Once the entry is committed, etcd finds the key before it begins, does
- * not find it when it comes to the put, and ends; every member does, again at each start. So it must not be proposed, whatever
- * the state is now. With the end of the range spelled out etcd refuses the same transaction as one that writes a key twice.
+ * <p>{@link TxnOverlaps} does not see such a deletion. When etcd applies the entry, it finds the key during validation,
+ * misses it at the put, and crashes. Every etcd member does so, and again at each restart. The transaction must therefore
+ * never be proposed, whatever the current state is. With an explicit range end, etcd refuses the same transaction for its
+ * duplicate key.
  */
 final class KeptAfterDeletion {
 
@@ -31,9 +32,10 @@ final class KeptAfterDeletion {
     }
 
     /**
-     * Where the lowest deletion begins after a branch, or null where there was none.
+     * Checks a branch, and returns the lowest start key of the open-ended deletions up to its end, or null if there are
+     * none.
      *
-     * @param lowest the same before it
+     * @param lowest the lowest such key before the branch, or null
      */
     private static @Nullable ByteString deletedFrom(List<RequestOp> branch, @Nullable ByteString lowest)
             throws MemberException {

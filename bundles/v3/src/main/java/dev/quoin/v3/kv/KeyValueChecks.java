@@ -60,14 +60,14 @@ public final class KeyValueChecks {
     }
 
     /**
-     * Checks a transaction with all that is nested in it.
+     * Checks a transaction and all transactions nested in it.
      *
-     * @param opsMax most comparisons, and most operations in either branch; a nested transaction may have as many as are
-     *     left of it
+     * @param opsMax the maximum number of comparisons, and of operations in each branch; a nested transaction gets the part
+     *     of this limit that its parent has not used
      */
     public static void check(TxnRequest request, int opsMax, CompatibilityLevel level) throws MemberException {
         checkOperations(request, opsMax, level);
-        // After the count, because it takes more than linear time.
+        // Overlaps are checked after the number of operations, because this takes more than linear time.
         TxnOverlaps.check(request.getSuccessList());
         TxnOverlaps.check(request.getFailureList());
         KeptAfterDeletion.check(request.getSuccessList());
@@ -93,7 +93,7 @@ public final class KeyValueChecks {
                 case REQUEST_PUT -> check(op.getRequestPut());
                 case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
                 case REQUEST_TXN -> checkOperations(op.getRequestTxn(), opsLeft, level);
-                // etcd's answer to an operation that is none.
+                // etcd returns this error for an operation without a request.
                 case REQUEST_NOT_SET -> throw new MemberException(EtcdError.KEY_NOT_FOUND);
             }
         }

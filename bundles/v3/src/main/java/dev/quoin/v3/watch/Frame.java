@@ -23,7 +23,7 @@ final class Frame {
         this(head, events, 0, events.length);
     }
 
-    /** With the events from one offset up to another. */
+    /** Creates a frame with the bytes of {@code events} from offset {@code from} up to, but excluding, {@code to}. */
     Frame(byte[] head, byte[] events, int from, int to) {
         this.head = head;
         this.events = events;
@@ -44,7 +44,7 @@ final class Frame {
         return new Body(this);
     }
 
-    /** Hands the bytes over without a copy of its own where the transport lets it. */
+    /** Streams a frame to the transport, without an intermediate copy if the transport uses {@link Drainable}. */
     private static final class Body extends InputStream implements KnownLength, Drainable {
 
         private final Frame frame;

@@ -33,7 +33,10 @@ final class Frames {
         return new Frame(response.toByteArray(), NO_EVENTS);
     }
 
-    /** Batches for a watcher, one at least; the member gives ids and term of the header, and the last batch the revision. */
+    /**
+     * Returns one response with the events of one or more batches. Its header has the member's IDs and term, and the
+     * revision of the last batch.
+     */
     Frame of(long watchId, List<WatchEvents> batches, Member member) {
         return new Frame(head(header(last(batches), member), watchId, false), encoded(batches));
     }
@@ -42,7 +45,10 @@ final class Frames {
         return batches.get(batches.size() - 1);
     }
 
-    /** What watchers share, unless there are several batches: then it is this watcher's own. */
+    /**
+     * Returns the encoded events. The array of a single batch is shared between watchers; several batches are copied into a
+     * new one.
+     */
     private static byte[] encoded(List<WatchEvents> batches) {
         if (batches.size() == 1) {
             return batches.get(0).encoded();
@@ -58,8 +64,8 @@ final class Frames {
     }
 
     /**
-     * The same in pieces that are below {@code bytesMax} each, unless a single event is larger; every piece but the last
-     * says that more of the same follows.
+     * Returns the response for these batches in fragments that are each smaller than {@code bytesMax}, unless a single event
+     * is larger. All but the last have the {@code fragment} flag.
      */
     List<Frame> pieces(long watchId, List<WatchEvents> batches, Member member, int bytesMax) {
         byte[] header = header(last(batches), member);
@@ -88,7 +94,10 @@ final class Frames {
         return pieces;
     }
 
-    /** A batch belongs to one member; should the term change while it is on its way, the older one is as good. */
+    /**
+     * Returns the encoded header for a batch, and caches it for the next watcher. If the term changes meanwhile, the earlier
+     * term is still valid for that batch.
+     */
     private byte[] header(WatchEvents events, Member member) {
         if (events != lastEvents) {
             ResponseHeader header =

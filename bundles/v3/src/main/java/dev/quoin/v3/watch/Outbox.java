@@ -16,12 +16,15 @@ final class Outbox {
     private final ServerCall<?, Frame> call;
     private final ArrayDeque<Frame> frames = new ArrayDeque<>(2);
 
-    /** Writes the first frame, where that goes in parts. */
+    /** The writer of the first frame while that is being written in parts, and otherwise null. */
     private @Nullable MessageWriter writer;
 
     private long bytes;
 
-    /** The last frame for a caller in this process, until that asks for the next. No endpoint charges it. */
+    /**
+     * Size of the last frame sent to an in-process caller, until that caller asks for the next. It is counted here because
+     * no endpoint charges it.
+     */
     private long handedOver;
 
     Outbox(ServerCall<?, Frame> call) {
@@ -34,7 +37,7 @@ final class Outbox {
         bytes += frame.size();
     }
 
-    /** Writes as far as the connection takes it; true where all is written and it takes more. */
+    /** Writes frames while the call is ready. Returns true if all are written and the call is still ready. */
     boolean write() {
         while (call.isReady()) {
             Frame frame = frames.peek();
@@ -62,7 +65,7 @@ final class Outbox {
         return false;
     }
 
-    /** The bytes of the frames that are not written whole, or not taken. */
+    /** Returns the size of the frames that are not completely written, or that an in-process caller still holds. */
     long heldBytes() {
         return bytes + handedOver;
     }

@@ -8,37 +8,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the member has for one stream and the stream's event loop has not yet written. Bounded: what does not fit is refused
- * and comes again after the stream has been resumed. Any thread.
+ * A bounded, thread-safe queue of the batches that the member has offered to one watch stream, and that the stream's event
+ * loop has not written yet. When it is full it refuses batches, and the member offers their events again after the stream is
+ * resumed.
  *
- * <p>Invariant: after a refusal {@link #takeResume()} answers true once, when the queue has become empty.
+ * <p>Invariant: after a refusal, {@link #takeResume()} returns true once, when the queue has become empty.
  */
 final class PendingBatches {
 
     /** Batches that a stream holds at most. */
     static final int BATCHES_MAX = 256;
 
-    /** Bytes after which no more batches are taken; the batch that goes beyond still is. */
+    /** Queued bytes at which further batches are refused. The batch that crosses this limit is still accepted. */
     static final int BYTES_MAX = 4 << 20;
 
-    /** Waiting batches from which on a stream is behind: those of one watcher then share a response, as in a catch-up. */
+    /** Queue length at which a stream counts as lagging. Consecutive batches of one watcher are then merged into one response. */
     static final int BEHIND = 8;
 
     /** Batches above this size are not merged into one response: by default clients accept at most 4 MiB. */
     static final int SHARED_BYTES_MAX = 1 << 20;
 
-    /** Batches of up to so many events are measured without encoding them, which is left to the event loop. */
+    /** The size of a batch with at most this many events is estimated, so that encoding is left to the event loop. */
     private static final int FEW = 4;
 
     /**
      * The content of one response to a watcher.
      *
-     * @param events in order; none where the watcher was ended because its revisions are compacted
-     * @param bytes about as many as the events take
+     * @param events the member's batches in order; empty if the watcher was cancelled because its revisions are compacted
+     * @param bytes the approximate size of the events
      */
     record Batch(long watchId, List<WatchEvents> events, long bytes, long compactRevision) {
 
-        /** As against progress, which clients know by a response without any. */
+        /** Returns whether the response has events. A progress notification and a cancellation have none. */
         boolean hasEvents() {
             return !events.isEmpty() && !events.get(0).events().isEmpty();
         }
@@ -62,7 +63,7 @@ final class PendingBatches {
         return queue.size() >= BATCHES_MAX || bytes >= BYTES_MAX;
     }
 
-    /** Takes a batch, or refuses it. */
+    /** Queues a batch, or returns false if the queue is full. */
     synchronized boolean offer(long watchId, WatchEvents batch) {
         if (isFull()) {
             refused = true;
@@ -76,24 +77,30 @@ final class PendingBatches {
         return true;
     }
 
-    /** Notes that a batch was refused before it came here. */
+    /** Records that the caller has refused a batch, so that the stream is resumed later. */
     synchronized void refuse() {
         refused = true;
     }
 
-    /** About as many bytes as the waiting batches take. */
+    /** Returns the approximate size of the queued batches. */
     synchronized long bytes() {
         return bytes;
     }
 
-    /** Takes the end of a watcher; there are no more of these than watchers. */
+    /**
+     * Queues the cancellation of a compacted watcher. It is accepted even if the queue is full, since each watcher has at
+     * most one.
+     */
     synchronized void compacted(long watchId, long compactRevision) {
         if (!closed) {
             queue.add(new Batch(watchId, List.of(), 0, compactRevision));
         }
     }
 
-    /** Whether the loop has to be woken: true once, until {@link #poll()} has found the queue empty or was held up. */
+    /**
+     * Returns whether the caller must wake the event loop. It returns true at most once between two calls of
+     * {@link #looked()}.
+     */
     synchronized boolean announce() {
         if (announced || closed || (queue.isEmpty() && !refused)) {
             return false;
@@ -102,12 +109,15 @@ final class PendingBatches {
         return true;
     }
 
-    /** Called when the loop has polled, so that the next batch wakes it again. */
+    /** Called by the event loop before it polls, so that the next batch wakes it again. */
     synchronized void looked() {
         announced = false;
     }
 
-    /** The next batch, or null; of a stream that is behind with those after it that go into the same response. */
+    /**
+     * Removes and returns the next batch, or null if there is none. If the stream is lagging, directly following batches of
+     * the same watcher are merged into it.
+     */
     synchronized @Nullable Batch poll() {
         boolean behind = queue.size() >= BEHIND;
         Batch batch = queue.poll();
@@ -136,7 +146,7 @@ final class PendingBatches {
         return next.watchId() == first.watchId() && next.hasEvents() && sum + next.bytes() <= SHARED_BYTES_MAX;
     }
 
-    /** Drops what is left for a watcher that was cancelled; whether there was anything. */
+    /** Drops the queued batches with this watch ID, and returns whether there were any. */
     synchronized boolean drop(long watchId) {
         return queue.removeIf(batch -> {
             boolean its = batch.watchId() == watchId;
@@ -154,14 +164,14 @@ final class PendingBatches {
         return true;
     }
 
-    /** Drops everything, now and from now on. */
+    /** Drops all queued batches, and any that are offered later. */
     synchronized void close() {
         closed = true;
         queue.clear();
         bytes = 0;
     }
 
-    /** About as many bytes as the events take. */
+    /** Returns the approximate size of a batch's events in bytes. */
     static long size(WatchEvents batch) {
         if (batch.events().size() > FEW) {
             return batch.encoded().length;

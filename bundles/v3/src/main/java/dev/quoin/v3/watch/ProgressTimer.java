@@ -31,7 +31,7 @@ final class ProgressTimer {
     void add(long watchId) {
         idle.put(watchId, true);
         if (timer == null) {
-            // A tenth at random, so that streams that were opened together are not all due together.
+            // Up to a tenth of jitter keeps streams that were opened together from being due together.
             long jitter = ThreadLocalRandom.current().nextLong(Math.max(1, millis / 10));
             timer = loop.every(millis + jitter, this::tick);
         }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What one watch stream holds of the memory budget: its watchers, and the events that the endpoint does not have yet. */
 final class StreamMemory {
-    /** A watcher in the stream and in the store's index. Its keys come on top. */
+    /** Heap that a watcher takes in the stream and in the store's index, excluding its keys. */
     private static final int WATCHER_BYTES = 400;
 
-    /** The JSON gateway makes text of this much of a response at a time, which takes four times as much. */
+    /** The JSON gateway converts at most this many bytes of a response at a time. The text is charged at four times that size. */
     private static final long PRINTED_BYTES_MAX = 2 << 20;
 
     private final EventLoop loop;
@@ -29,7 +29,7 @@ final class StreamMemory {
         this.watchers = call.child(Charge.Kind.LASTING);
     }
 
-    /** A caller in this process gets a copy of its own. */
+    /** Returns the charge for events that go to an in-process caller, which gets its own copy and may convert it to JSON. */
     private static long inProcessCost(long bytes) {
         return 2 * bytes + 4 * Math.min(bytes, PRINTED_BYTES_MAX);
     }
@@ -63,7 +63,7 @@ final class StreamMemory {
         return !pending.isFull() && events.tryAdd(PendingBatches.size(batch), current) && pending.offer(watchId, batch);
     }
 
-    /** The stream has written what it could, and holds so many bytes beside its pending batches. On the loop. */
+    /** Updates the charge after a flush, to cover the pending batches and {@code unwrittenBytes}. Called on the event loop. */
     synchronized void flushed(long unwrittenBytes, boolean ready) {
         events.flushed(pending.bytes() + unwrittenBytes, ready);
     }

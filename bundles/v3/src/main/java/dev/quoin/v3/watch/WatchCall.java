@@ -45,7 +45,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** A watcher of this stream: whether it allows pieces, and what it is charged. */
+    /** A watcher of this stream: whether it accepts fragmented responses, and the bytes charged for it. */
     private record Watching(boolean fragment, int bytes) {}
 
     private final ServerCall<WatchRequest, Frame> call;
@@ -140,7 +140,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             case CANCEL_REQUEST ->
                 cancel(open, member, request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> open.requestProgress(NO_WATCHER);
-            // etcd passes over what it does not know.
+            // etcd ignores requests of an unknown type.
             case REQUESTUNION_NOT_SET -> {}
         }
         flush();
@@ -192,14 +192,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             }
         });
         if (hasTakenId(request)) {
-            // It will not be created, so it must not be counted.
+            // A watcher with a duplicate ID will not be created, so it must not be counted.
             present.watches().authorize(caller, request, permit);
         } else {
             present.watches().authorizeCounted(caller, request, open, permit);
         }
     }
 
-    /** Also that of a watcher that was compacted away and not yet cancelled. */
+    /** Returns whether the requested watch ID is in use. A compacted watcher keeps its ID until the client cancels it. */
     private boolean hasTakenId(WatchCreateRequest request) {
         return request.getWatchId() != 0 && watchers.containsKey(request.getWatchId());
     }
@@ -223,7 +223,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             long id = open.create(spec(request, header.getRevision()));
             watchers.put(id, new Watching(request.getFragment(), StreamMemory.watcherBytes(request)));
             if (pending.drop(NO_WATCHER)) {
-                // Clients apply it to all their watchers, and it does not hold for this one.
+                // Clients apply a stream's progress notification to all its watchers. The queued one was not valid for
+                // the new watcher, so another is requested.
                 open.requestProgress(NO_WATCHER);
             }
             if (request.getProgressNotify()) {
@@ -234,7 +235,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
             refuse(header, e.getMessage());
         } catch (IllegalStateException e) {
-            // The member has closed the stream; that it stopped is on its way here.
+            // The member has closed the stream, and its notification has not reached this loop yet.
             end(Statuses.of(EtcdError.STOPPED));
         }
         return false;
@@ -249,7 +250,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 .setCancelReason(reason == null ? "" : reason));
     }
 
-    /** An empty key is the least one, and an end of 0x00 is none at all. */
+    /** Converts a create request. An empty key means the smallest key, and a range end of 0x00 means no upper bound. */
     private static WatchSpec spec(WatchCreateRequest request, long revision) {
         ByteString end = request.getRangeEnd();
         return new WatchSpec(
@@ -363,7 +364,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         shared.meters.sentControl(System.nanoTime() - began);
     }
 
-    /** A client that does not read its answers is not read either. */
+    /** Asks for the next request, but only while the client keeps up with reading the responses. */
     private void readOn() {
         if (!ended && !asked && call.isReady()) {
             asked = true;

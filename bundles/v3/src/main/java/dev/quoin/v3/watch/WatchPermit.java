@@ -8,7 +8,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the member's decision on a create request to the stream's event loop: null if it is permitted. */
+/**
+ * Passes the member's decision on a create request to the stream's event loop: the refusal, or null if the request is
+ * permitted.
+ */
 record WatchPermit(EventLoop loop, BooleanSupplier ended, Consumer<@Nullable MemberException> decided)
         implements Reply<WatchCreateRequest> {
     /** A refusal as Go prints it, which is what etcd's clients look for; null for a failure that ends the stream. */
