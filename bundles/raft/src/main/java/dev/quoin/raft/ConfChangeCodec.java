@@ -13,11 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The data of configuration change entries, as protocol buffers with explicit zeros.
+ * Encodes and decodes the data of configuration change entries, as etcd's two protobuf messages. Numeric fields are written even
+ * if they are zero. A {@code ConfChangeV2} that leaves a joint configuration and has no context is encoded as no bytes.
  *
  * <pre>
- *   first form:  1 id, 2 type, 3 node id, 4 context
- *   second form: 1 transition, 2 changes (1 type, 2 node id), 3 context; nothing at all for leaving a joint configuration
+ *   ConfChange:   1 id, 2 type, 3 node id, 4 context
+ *   ConfChangeV2: 1 transition, 2 changes (1 type, 2 node id), 3 context
  * </pre>
  */
 final class ConfChangeCodec {
@@ -54,8 +55,8 @@ final class ConfChangeCodec {
     static ConfChange decode(Entry entry) {
         try {
             return switch (entry.type()) {
-                case CONF_CHANGE -> decodeFirst(new FieldReader(entry.data()));
-                case CONF_CHANGE_V2 -> decodeSecond(new FieldReader(entry.data()));
+                case CONF_CHANGE -> decodeConfChange(new FieldReader(entry.data()));
+                case CONF_CHANGE_V2 -> decodeConfChangeV2(new FieldReader(entry.data()));
                 case NORMAL -> throw new IllegalArgumentException("not a configuration change");
             };
         } catch (MalformedMessageException | ArithmeticException e) {
@@ -63,7 +64,7 @@ final class ConfChangeCodec {
         }
     }
 
-    private static ConfChange decodeFirst(FieldReader in) throws MalformedMessageException {
+    private static ConfChange decodeConfChange(FieldReader in) throws MalformedMessageException {
         long id = 0;
         long type = 0;
         long nodeId = 0;
@@ -81,7 +82,7 @@ final class ConfChangeCodec {
         return ConfChange.single(id, ConfChangeType.ofNumber(Math.toIntExact(type)), nodeId, context);
     }
 
-    private static ConfChange decodeSecond(FieldReader in) throws MalformedMessageException {
+    private static ConfChange decodeConfChangeV2(FieldReader in) throws MalformedMessageException {
         long transition = 0;
         List<ConfChangeSingle> changes = new ArrayList<>();
         byte[] context = {};

@@ -14,7 +14,7 @@ class MembershipTest {
 
     /** Else a learner would serve clients while its log has not come to its own addition. */
     @Test
-    void whatWasToldAtJoiningCountsUntilTheLogSaysWhoLearns() throws Exception {
+    void learnerStatusReceivedOnJoiningHoldsUntilTheLogChangesIt() throws Exception {
         var emptyTree = new ReplicatedTrees(new ManualClock()).create();
         Membership membership = new Membership(() -> emptyTree);
         ClusterMember voter = new ClusterMember(1, URLS, false, "", List.of());
