@@ -3,50 +3,65 @@ package dev.quoin.api.backend;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * An ordered, transactional byte map for each {@link Bucket}: the whole of what a storage engine has to be.
+ * An open store of a storage engine, which holds one ordered map from byte keys to byte values for each {@link Bucket}.
  *
- * <p>Keys are ordered bytewise, unsigned. {@link #apply} and {@link #close()} are called by one thread at a time;
- * snapshots are taken and read from any thread. No thread that calls is ever interrupted.
+ * <p>Keys are compared as unsigned bytes. {@link #apply} and {@link #close()} are called by one thread at a time, while
+ * any thread may take and read snapshots. The methods may block on disk I/O, and the calling threads are never
+ * interrupted. The caller of {@link BackendFactory#open} closes the store.
  */
 @ProviderType
 public interface Backend extends AutoCloseable {
 
     /**
-     * Applies a whole batch or nothing of it, also across a crash.
+     * Applies a batch atomically, and returns when it has the requested durability. Even after a crash, the store must
+     * contain either all of the batch or none of it.
      *
-     * @throws BackendException after which only {@link #close()} may be called
+     * @throws BackendException if the batch cannot be written; only {@link #close()} may be called afterwards
      */
     void apply(WriteBatch batch, Durability durability) throws BackendException;
 
-    /** Makes everything applied so far durable. */
+    /** Blocks until all batches applied so far would survive a power failure. */
     void sync() throws BackendException;
 
-    /** The state after the last applied batch, unchanged by later ones until it is closed. */
+    /**
+     * Returns a snapshot of the state after the last applied batch. Later batches must not be visible in it. The caller
+     * closes the snapshot.
+     */
     BackendSnapshot snapshot() throws BackendException;
 
-    /** Bytes of the longest value that can be stored under a key of up to 1 KiB; longer ones arrive in pieces. */
+    /**
+     * Returns the length in bytes of the longest value that the engine can store under a key of up to 1 KiB. The member
+     * splits longer values into pieces before it passes them to the engine.
+     */
     default int valueBytesMax() {
         return Integer.MAX_VALUE;
     }
 
     /**
-     * Bytes of a batch below which its pairs take much more room than they need, because the engine writes whole pages
-     * again with each one. A copy hands over this much at once: less would waste room, and more would keep a processor
-     * from waiting requests.
+     * Returns the smallest batch size, in bytes, that the engine stores efficiently. Smaller batches waste disk space
+     * if the engine rewrites whole pages for each batch. When the member copies a store, it writes batches of this
+     * size, because larger ones would occupy a processor while requests wait.
      */
     default int batchBytesMin() {
         return 32 << 10;
     }
 
-    /** Bytes that the store takes on disk (or in memory, where it has no disk). */
+    /** Returns the number of bytes that the store occupies on disk, or in memory if the engine has no files. */
     long sizeOnDisk();
 
-    /** Bytes of {@link #sizeOnDisk()} that hold live data, estimated. The sizes that a member reports do not depend on it. */
+    /**
+     * Returns an estimate of how many bytes of {@link #sizeOnDisk()} hold live data. The sizes that a member reports to
+     * clients do not depend on this estimate.
+     */
     long sizeInUse();
 
-    /** Hint that much was deleted or a long snapshot was closed, and space may be reclaimed in the background. */
+    /**
+     * Tells the engine that many keys were deleted, or that a long-lived snapshot was closed. The engine may reclaim
+     * the space in the background, or ignore the hint.
+     */
     void reclaim();
 
+    /** Closes the store, and releases its files and its lock. */
     @Override
     void close() throws BackendException;
 }

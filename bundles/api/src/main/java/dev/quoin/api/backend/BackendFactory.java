@@ -4,30 +4,38 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Opens stores of one kind. Stateless; registered with the service property {@link #NAME}. Any thread. */
+/**
+ * The entry point of a storage engine, which opens its stores. Register it as an OSGi service with the property
+ * {@link #NAME}. Any thread may call a factory, so it should keep no state about the stores that it opens.
+ */
 @ProviderType
 public interface BackendFactory {
 
-    /** Service property: the engine's name, as {@code --storage-backend} takes it. */
+    /** The service property that holds the engine's name. Its value should equal {@link #name()}. */
     String NAME = "backend";
 
-    /** The engine's name. */
+    /** Returns the name by which {@code --storage-backend} selects this engine. */
     String name();
 
-    /** Whether what this engine stores outlives the process. */
+    /** Returns whether this engine keeps its data after the process exits. */
     boolean durable();
 
-    /** What {@link StoreFiles#format} says of this engine's files; null where they cannot be copied as they are. */
+    /**
+     * Returns the {@link StoreFiles#format} of this engine's files, or null if a store cannot be copied by copying its
+     * files.
+     */
     default @Nullable String fileFormat() {
         return null;
     }
 
     /**
-     * Opens the store in a directory, making it where it is missing. Never called from an interruptible thread.
+     * Opens the store in a directory, and creates an empty store if there is none. This method may block, and the
+     * calling thread is never interrupted. The caller closes the result.
      *
-     * @throws StoreInUseException where it is locked
-     * @throws BackendException where the directory is damaged or of another kind, or the operating system refuses. In the
-     *     second case its {@link java.io.IOException} must be among the causes; see {@link DamagedStoreException#classify}
+     * @throws StoreInUseException if the store is already open, in this process or another
+     * @throws BackendException if the files are damaged or belong to another engine, or the operating system reports an
+     *     error. Such an error must be among the causes as a {@link java.io.IOException}, or the member treats the
+     *     store as damaged; see {@link DamagedStoreException#classify}
      */
     Backend open(Path directory) throws BackendException;
 }

@@ -6,14 +6,16 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The storage engines that are installed, and the way from one to another while the member serves. A service that is there
- * as long as the bundle {@code backend} runs, whether or not a store is open. Any thread that is not an event loop; no
- * method waits for a copy.
+ * The service that lists the installed storage engines, and switches or defragments the store while the member serves
+ * requests. It is registered while the {@code backend} bundle is active, even if no store is open.
+ *
+ * <p>Any thread except a network event loop may call it. The methods may block, but do not wait for the store to be
+ * copied.
  */
 @ProviderType
 public interface Backends {
 
-    /** The engines on offer, by name. */
+    /** Returns the available engines, ordered by name. */
     List<InstalledBackend> list();
 
     /**
@@ -22,24 +24,31 @@ public interface Backends {
      * configured.
      *
      * @param name the engine's name
-     * @param progress called on the move's own thread, a few times a second and once at the end; must not block
+     * @param progress a listener that the move's thread calls a few times a second and once at the end; it must not
+     *     block
      * @throws MoveRefusedException if the move cannot start; the message is for the user
      */
     StoreMove switchTo(String name, Consumer<MoveProgress> progress) throws MoveRefusedException;
 
     /**
-     * Begins to rewrite the store into a new directory of the same engine, so that free space goes back to the disk.
+     * Starts to copy the store into a new directory of the same engine, which returns unused space to the file system.
      *
-     * @param progress as in {@link #switchTo}
-     * @throws MoveRefusedException where it cannot begin
+     * @param progress a listener that is called as described for {@link #switchTo}
+     * @throws MoveRefusedException if the defragmentation cannot start
      */
     StoreMove defragment(Consumer<MoveProgress> progress) throws MoveRefusedException;
 
-    /** The move in progress, also one started by a Defragment request or a configuration change; else null. */
+    /**
+     * Returns the running move, or null if there is none. This includes a move that a Defragment request or a
+     * configuration change has started.
+     */
     @Nullable
     StoreMove current();
 
-    /** The engine that the member waits for although no installed bundle holds it; else the empty string. */
+    /**
+     * Returns the name of the engine that the member is waiting for and that no installed bundle provides, or the empty
+     * string if no engine is missing.
+     */
     default String missingEngine() {
         return "";
     }

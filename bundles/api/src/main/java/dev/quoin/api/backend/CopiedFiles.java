@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /**
  * A copy of a store's files.
  *
- * @param directory holds them and nothing else, durably
- * @param format what {@link StoreFiles#format} said of them
+ * @param directory a directory that contains only these files, already synced to disk
+ * @param format the {@link StoreFiles#format} of the original files
  */
 public record CopiedFiles(Path directory, String format) {}

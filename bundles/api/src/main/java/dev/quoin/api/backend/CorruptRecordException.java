@@ -1,10 +1,11 @@
 package dev.quoin.api.backend;
 
-/** A record's bytes do not carry the checksum they were stored with. */
+/** Signals that a stored record does not match its checksum, or cannot be decoded. */
 public final class CorruptRecordException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception whose message starts with the name of the record's bucket. */
     public CorruptRecordException(Bucket bucket, String message) {
         super("bucket " + bucket.etcdName() + ": " + message);
     }

@@ -5,13 +5,15 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 
 /**
- * A store's files are missing, truncated or malformed. Only this and a {@link CorruptRecordException} make a member rebuild its
- * store; after any other failure it stops, and leaves the files as they are.
+ * Signals that a store's files are missing, truncated or malformed. Only this exception and
+ * {@link CorruptRecordException} make a member rebuild its store. After any other failure, the member stops and leaves
+ * the files unchanged.
  */
 public final class DamagedStoreException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message that describes the damage. */
     public DamagedStoreException(String message) {
         super(message);
     }
@@ -21,8 +23,11 @@ public final class DamagedStoreException extends BackendException {
     }
 
     /**
-     * Classifies an engine's failure to open or read its files. It is damage unless one of its causes is an error of the
-     * operating system, such as a denied permission, a full or read-only disk or an I/O error, or of the JVM.
+     * Wraps an engine's failure to open or read its files in the appropriate exception.
+     *
+     * @return a plain {@link BackendException} if the failure or one of its causes is an error of the JVM or the
+     *     operating system, such as a denied permission, a full disk or an I/O error; otherwise a
+     *     {@code DamagedStoreException}
      */
     public static BackendException classify(String message, Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** For storage engines: keeps a second process, and a second opener in this one, out of a directory. */
+/**
+ * An exclusive lock with which a storage engine prevents its directory from being opened twice, by another process or
+ * within this one.
+ */
 public final class DirectoryLock implements AutoCloseable {
     /**
      * Closing any descriptor of a file drops the process's lock on it, so a second opener in this JVM must be refused before
@@ -24,7 +27,13 @@ public final class DirectoryLock implements AutoCloseable {
         this.claim = claim;
     }
 
-    /** Locks a file that nothing else opens, and creates it if it is missing. Null if it is locked already. */
+    /**
+     * Tries to lock a file without waiting, and creates the file if it is missing. No other code may open that file,
+     * because closing it would release the lock.
+     *
+     * @return the lock, which the caller closes, or null if the file is already locked
+     * @throws IOException if the file cannot be opened, for example because its directory does not exist
+     */
     public static @Nullable DirectoryLock tryLock(Path lockFile) throws IOException {
         File path = lockFile.toFile().getCanonicalFile();
         if (System.getProperties().putIfAbsent(CLAIM + path, "") != null) {
@@ -45,6 +54,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
+    /** Releases the lock without deleting the file. Further calls do nothing. */
     @Override
     public void close() {
         // The claim may be the next holder's by now.

@@ -1,9 +1,9 @@
 package dev.quoin.api.backend;
 
-/** How far a batch must have come when a call returns. */
+/** The failures that a write to a durable engine must survive once the call has returned. */
 public enum Durability {
-    /** Visible to readers and safe from the death of the process. */
+    /** The write is visible to readers and survives a crash of the process, but may be lost in a power failure. */
     BUFFERED,
-    /** Safe from the loss of power. */
+    /** The write is synced to disk, and also survives a power failure. */
     SYNCED
 }

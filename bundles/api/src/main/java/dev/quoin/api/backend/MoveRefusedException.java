@@ -1,19 +1,22 @@
 package dev.quoin.api.backend;
 
-/** A {@link StoreMove} does not begin; the store is as it was. The message says why, and what would help. */
+/**
+ * Signals that a {@link StoreMove} cannot start. The store is unchanged. The message tells the operator why, and what
+ * to do.
+ */
 public final class MoveRefusedException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
 
-    /** Why a move does not begin. */
+    /** The reasons for which a move is refused. */
     public enum Reason {
         /** No engine of this name is installed. */
         NOT_INSTALLED,
         /** The store is on this engine already. */
         ACTIVE_ALREADY,
-        /** Another move goes on. */
+        /** Another move is running. */
         BUSY,
         /** The disk (or the memory) has no room for a second store. */
         NO_ROOM,
@@ -21,12 +24,13 @@ public final class MoveRefusedException extends BackendException {
         NOT_SERVING
     }
 
+    /** Creates an exception with a reason for programs and a message for the operator. */
     public MoveRefusedException(Reason reason, String message) {
         super(message);
         this.reason = reason;
     }
 
-    /** Why, for a program. */
+    /** Returns why the move was refused. */
     public Reason reason() {
         return reason;
     }

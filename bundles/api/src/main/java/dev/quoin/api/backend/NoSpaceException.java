@@ -1,13 +1,14 @@
 package dev.quoin.api.backend;
 
 /**
- * The disk has no room for what was to be written. The store can no longer be written, as after every failure, but it can
- * be read; reopened on a disk with room it has everything that was committed.
+ * Signals that a write failed because the disk is full. The store can still be read, but no longer written. When it is
+ * reopened with free space available, it contains everything that was committed.
  */
 public final class NoSpaceException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message for the operator and the underlying failure. */
     public NoSpaceException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -5,121 +5,156 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The member's replicated state on the active engine.
+ * The member's replicated state, stored in the active engine. The member obtains it from {@link ActiveBackend}, and
+ * closes it.
  *
- * <p>Writes are buffered in memory and reach the engine in batches (100 ms or 10,000 operations by default), whole
- * transactions only, so that data and applied index move together. Reads see every ended transaction at once. The
- * write-ahead log, not this store, makes an acknowledgement durable; before log entries are released, {@link #commit} with
- * {@link Durability#SYNCED} must have returned.
+ * <p>Writes are buffered in memory and passed to the engine in batches, by default after 100 ms or 10,000 operations. A
+ * batch contains only whole transactions, so the stored data always matches the stored applied index. Reads see a
+ * transaction as soon as it has ended.
+ *
+ * <p>It is the write-ahead log that makes an acknowledged write durable. Before the member releases log entries,
+ * {@link #commit} with {@link Durability#SYNCED} must have returned.
  */
 @ProviderType
 public interface StateStore extends AutoCloseable {
 
     /**
-     * Begins the one open write transaction; waits while another thread has one (compaction writes in short ones) and
-     * while more batches than the bound are on their way to the engine.
+     * Begins a write transaction, which the calling thread must end with {@link StoreTxn#end}. Blocks while another
+     * thread, such as the compactor, has a transaction open, and while too many batches are waiting for the engine.
      *
-     * @return a new object each time; that another one is handed out says that this one has ended
-     * @throws BackendException where the store has failed before
+     * @return a new object for each transaction, so a different object implies that the previous transaction has ended
+     * @throws BackendException if the store has failed
      */
     StoreTxn begin() throws BackendException;
 
     /**
-     * The value of a key, a fresh array, with all ended transactions; any thread. The thread of the open transaction sees
-     * its writes too. After a failure reads go on.
+     * Returns a copy of a key's value, or null if the key does not exist. The read sees all ended transactions, and the
+     * calling thread's own open transaction. Any thread may call this method, even after a write has failed. It may
+     * block on disk I/O.
      *
-     * @throws CorruptRecordException where the stored bytes do not match their checksum
+     * @throws CorruptRecordException if the stored bytes do not match their checksum
      */
     byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException;
 
-    /** The state with all transactions ended before the call; flushes them to the engine first. Any thread but a transaction's. */
+    /**
+     * Returns a snapshot that contains all transactions ended before the call, and blocks until they are written to the
+     * engine. The calling thread must not have a transaction open. The caller closes the snapshot.
+     */
     BackendSnapshot pin() throws BackendException;
 
-    /** Returns when all transactions ended before the call have reached the engine with this durability. */
+    /** Blocks until all transactions ended before the call are written to the engine with the given durability. */
     void commit(Durability durability) throws BackendException;
 
-    /** Bytes of the longest value that the active engine can store; a longer one may fail the store. Any thread. */
+    /**
+     * Returns the length in bytes of the longest value that can be stored. Writing a longer one may make the store
+     * fail. Any thread may call this method.
+     */
     default int valueBytesMax() {
         return Integer.MAX_VALUE;
     }
 
-    /** Bytes that the engine takes on disk, or on the heap if it is not durable, with what is buffered. */
+    /**
+     * Returns the bytes that the engine occupies on disk (or on the heap, if it is not durable), plus the buffered
+     * writes.
+     */
     long sizeOnDisk();
 
     /**
-     * The sum of the lengths of all keys and values that have reached the engine, without {@link Bucket#LOCAL}. It is the same with
-     * every engine. Any thread.
+     * Returns the total length in bytes of the keys and values in the engine, excluding {@link Bucket#LOCAL}. The
+     * result is the same with every engine. Any thread may call this method.
      */
     long sizeInUse();
 
-    /** The highest {@link #sizeInUse()} since the store was made or last rewritten: what the quota limits. Any thread. */
+    /**
+     * Returns the highest {@link #sizeInUse()} since the store was created or last rewritten. The storage quota applies
+     * to this size. Any thread may call this method.
+     */
     default long totalSize() {
         return sizeOnDisk();
     }
 
-    /** Hint that much was deleted. */
+    /** Tells the store that many keys were deleted, so that the engine may reclaim their space in the background. */
     void reclaim();
 
     /**
-     * Rewrites the store into a new directory while it serves, and returns once the new store is active. See
-     * {@link Backends}. Where another move is under way it waits for its turn, as etcd's {@code Defragment} does: it is
-     * refused if that one outlasts {@code nanosLeft}, and fails with it if that one is canceled or fails.
+     * Copies the store into a new directory while it serves requests, and blocks until the copy is active. If another
+     * {@link StoreMove} is running, this method first waits for it to end.
      *
      * @param nanosLeft how long to wait for another move to end; {@link Long#MAX_VALUE} for no limit
      * @param progress receives the number of pairs copied so far
+     * @throws MoveRefusedException if the other move does not end in time, or the defragmentation cannot start
+     * @throws BackendException if the defragmentation, or the move that it waits for, fails or is canceled
      */
     void defragment(long nanosLeft, LongConsumer progress) throws BackendException;
 
-    /** Name of the active engine. */
+    /** Returns the name of the active engine. */
     String engine();
 
-    /** Which {@link StoreFiles} can take this store's place, as far as their format goes; null for none. Any thread. */
+    /**
+     * Returns the {@link StoreFiles#format} of files that can replace this store, or null if the engine does not
+     * support copying files. Any thread may call this method.
+     */
     default @Nullable String fileFormat() {
         return null;
     }
 
-    /** Whether the active engine keeps what it stores when the process ends. Any thread; a switch changes it. */
+    /**
+     * Returns whether the active engine keeps its data after the process exits. A switch of engines may change the
+     * result. Any thread may call this method.
+     */
     default boolean durable() {
         return true;
     }
 
-    /** Whether all of it is being copied, by {@link #defragment} or a switch; other work on all of it can wait. Any thread. */
+    /**
+     * Returns whether a defragmentation or a switch of engines is running, so that other tasks that read the whole
+     * store can be postponed. Any thread may call this method.
+     */
     default boolean moving() {
         return false;
     }
 
     /**
-     * Sets what is done before the store goes over to an engine that is not durable: a checkpoint of all that has been
-     * applied, from which the store can be rebuilt.
+     * Sets the callback that writes a checkpoint before the store switches to an engine that is not durable. A
+     * checkpoint is a copy of the applied state on disk, from which the store can be rebuilt.
      *
-     * @param checkpoint called from a thread of the store's own
+     * @param checkpoint the callback, which runs on one of the store's background threads
      */
     default void checkpointBy(Checkpoint checkpoint) {}
 
-    /** The owner's way to a state that outlives an engine which is not durable. */
+    /**
+     * A callback with which the store's owner saves the state to disk before a switch to an engine that is not durable.
+     */
     @FunctionalInterface
     interface Checkpoint {
-        /** Returns when the checkpoint is durable, or soon after it is no longer wanted. */
+        /**
+         * Writes a checkpoint, and blocks until it is durable. Returns early if the watcher answers that it is no
+         * longer needed.
+         */
         void complete(Watcher watcher) throws BackendException;
 
-        /** A listener that waits for a checkpoint. */
+        /** A listener for the progress of a checkpoint. */
         @FunctionalInterface
         interface Watcher {
             /**
-             * Hears a few times a second, on the thread that waits, how far the checkpoint has come.
+             * Receives the progress a few times a second, on the thread that called {@link Checkpoint#complete}.
              *
-             * @param bytes written so far
-             * @param bytesTotal to write; 0 while that is not known
+             * @param bytes the number of bytes written so far
+             * @param bytesTotal the size of the checkpoint, or 0 while it is unknown
              * @return whether the checkpoint is still wanted
              */
             boolean hear(long bytes, long bytesTotal);
         }
     }
 
-    /** Why the store can no longer be written ({@link NoSpaceException}: for want of disk), or null while it is well. */
+    /**
+     * Returns the failure that prevents further writes, or null if there is none. A full disk is reported as a
+     * {@link NoSpaceException}.
+     */
     @Nullable
     BackendException failure();
 
+    /** Cancels a running move and closes the store. Blocks while the engine shuts down. Further calls do nothing. */
     @Override
     void close() throws BackendException;
 }

@@ -5,33 +5,40 @@ import java.nio.channels.ReadableByteChannel;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The files of a store in one state: a copy of them is a store in that state, without a pair being read. Valid while the
- * {@link BackendSnapshot} that gave them is open; one thread at a time.
+ * The files that hold a snapshot of a store. Copying them yields a store with the snapshot's content, without reading
+ * individual keys. This object is valid while its {@link BackendSnapshot} is open, and is used by one thread at a time.
  *
- * <p>Bytes once written stay as they are: an engine that offers its files only ever appends to them, so that copies may share
- * them (hard links) with a store that is open.
+ * <p>An engine that offers its files must only append to them and never overwrite bytes, because a copy may share them
+ * with an open store through hard links.
  */
 @ProviderType
 public interface StoreFiles {
 
-    /** The kind and the layout of the files; they can be opened where {@link StateStore#fileFormat} says the same. */
+    /**
+     * Returns an identifier of the file format. A store whose {@link StateStore#fileFormat} is equal can be replaced by
+     * these files.
+     */
     String format();
 
-    /** Bytes of all files together, estimated: some may turn out to be of no use before it is their turn. */
+    /**
+     * Returns an estimate of the files' total size in bytes. Files without live data may be deleted before they are
+     * visited.
+     */
     long size();
 
-    /** Hands over one file after the other. */
+    /** Passes each file to the visitor on the calling thread, and blocks until all have been visited. */
     void forEach(Visitor visitor) throws IOException;
 
-    /** Takes files. */
+    /** A receiver of a store's files. */
     interface Visitor {
 
         /**
-         * Takes the next one.
+         * Receives one file, and reads its content before returning.
          *
-         * @param name of letters, digits and full stops, not the first; in no directory
-         * @param size length in bytes
-         * @param content gives so many bytes; closed by the caller
+         * @param name a file name without a directory, which consists of letters, digits and dots, and does not start
+         *     with a dot
+         * @param size the number of bytes to read; the channel may hold more
+         * @param content the file's bytes; the engine closes the channel, not the visitor
          */
         void file(String name, long size, ReadableByteChannel content) throws IOException;
     }

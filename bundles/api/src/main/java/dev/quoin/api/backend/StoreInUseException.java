@@ -7,6 +7,7 @@ public final class StoreInUseException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception whose message names the locked directory. */
     public StoreInUseException(Path directory) {
         super(directory + ": in use by another process; stop that process first");
     }

@@ -2,17 +2,20 @@ package dev.quoin.api.backend;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The store on its way to another directory, on another engine or the same. Any thread. */
+/**
+ * A migration of the store to a new directory while the member serves requests. It is either a switch to another engine
+ * or a defragmentation. Any thread may call its methods.
+ */
 @ProviderType
 public interface StoreMove {
 
-    /** Name of the engine that the store leaves. */
+    /** Returns the name of the source engine. */
     String from();
 
-    /** Name of the engine that the store goes to; the same one for a defragmentation. */
+    /** Returns the name of the target engine. For a defragmentation, this is the source engine. */
     String to();
 
-    /** How far it has come. */
+    /** Returns the current progress. */
     MoveProgress progress();
 
     /**
@@ -24,11 +27,11 @@ public interface StoreMove {
     boolean cancel();
 
     /**
-     * Waits for the end.
+     * Blocks until the move has ended. An interrupt does not end the wait.
      *
-     * @return how it ended
-     * @throws MoveCanceledException where it was canceled
-     * @throws BackendException where it failed
+     * @return the final progress of the successful move
+     * @throws MoveCanceledException if it was canceled
+     * @throws BackendException if it failed
      */
     MoveProgress await() throws BackendException;
 }

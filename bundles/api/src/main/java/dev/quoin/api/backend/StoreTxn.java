@@ -3,21 +3,27 @@ package dev.quoin.api.backend;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A write transaction: what it holds reaches the engine as a whole. Used by the thread that began it. Arrays passed in
- * belong to the store from then on.
+ * A write transaction of a {@link StateStore}, whose writes reach the engine atomically. Only the thread that began it
+ * may use it. The store takes ownership of the arrays passed in, so the caller must not change them afterwards.
  */
 @ProviderType
 public interface StoreTxn {
 
-    /** Sets a key. */
+    /** Sets the value of a key, replacing any previous value. */
     void put(Bucket bucket, byte[] key, byte[] value);
 
-    /** Sets a key greater than all keys of its bucket: the short cut for revisions. */
+    /**
+     * Adds a key that must be greater than all keys in its bucket, such as a new revision. This may be faster than
+     * {@link #put}.
+     */
     void append(Bucket bucket, byte[] key, byte[] value);
 
     /** Removes a key. */
     void delete(Bucket bucket, byte[] key);
 
-    /** Ends the transaction; it cannot fail and cannot be undone. */
+    /**
+     * Ends the transaction, and makes its writes visible to other threads. This cannot fail, and there is no rollback.
+     * Use {@link StateStore#commit} to wait until the writes are durable.
+     */
     void end();
 }

@@ -2,26 +2,34 @@ package dev.quoin.api.backend;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Writes that become visible and durable together, replayed in order to the engine. */
+/**
+ * A sequence of writes that an engine applies atomically. In {@link Backend#apply}, the engine reads them by calling
+ * {@link #replay}.
+ */
 @ConsumerType
 public interface WriteBatch {
 
-    /** Number of operations. */
+    /** Returns the number of operations in the batch. */
     int size();
 
-    /** Hands all operations over, in the order they were made. */
+    /** Passes all operations to the visitor on the calling thread, in the order in which they were made. */
     void replay(Visitor visitor) throws BackendException;
 
-    /** What an engine does with each operation. Arrays must not be kept or changed. */
+    /**
+     * The engine's receiver of a batch's operations. It must not change the arrays, and must copy those that it keeps.
+     */
     interface Visitor {
 
-        /** Sets a key. */
+        /** Sets the value of a key, replacing any previous value. */
         void put(Bucket bucket, byte[] key, byte[] value) throws BackendException;
 
-        /** Sets a key that is greater than all keys of the bucket; engines may take a short cut. */
+        /**
+         * Adds a key that is greater than all keys in the bucket. An engine may optimize this case, or treat it like
+         * {@link #put}.
+         */
         void append(Bucket bucket, byte[] key, byte[] value) throws BackendException;
 
-        /** Removes a key; does nothing where there is none. */
+        /** Removes a key, or does nothing if the key does not exist. */
         void delete(Bucket bucket, byte[] key) throws BackendException;
     }
 }

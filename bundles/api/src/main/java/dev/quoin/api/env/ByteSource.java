@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Bytes that may be too many to hold on the heap. They can be written any number of times, and are the same each time. */
+/**
+ * A sequence of bytes that may be too large for the heap. It can be written out any number of times, and yields the
+ * same bytes each time. The methods may block on I/O.
+ */
 @ConsumerType
 @FunctionalInterface
 public interface ByteSource {
 
-    /** Writes all of them. Does not close the target. */
+    /** Writes all bytes to the stream, and leaves the stream open. */
     void writeTo(OutputStream target) throws IOException;
 
-    /** Their number. May take as long as writing them. */
+    /** Returns the number of bytes. This may take as long as writing them. */
     default long size() throws IOException {
         long[] count = {0};
         writeTo(new OutputStream() {
@@ -30,7 +33,7 @@ public interface ByteSource {
         return count[0];
     }
 
-    /** A copy on the heap, for bytes that are known to be few. */
+    /** Copies all bytes into a new array. Use this only for a source that is known to be small. */
     default byte[] toByteArray() throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         writeTo(all);

@@ -2,13 +2,13 @@ package dev.quoin.api.env;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Time, of which a simulation has its own. Any thread. */
+/** The source of time, which a simulation can replace. Any thread may call it. */
 @ProviderType
 public interface Clock {
 
-    /** Nanoseconds since an arbitrary origin; never goes back. */
+    /** Returns monotonic time in nanoseconds since an arbitrary origin. Use it to measure durations. */
     long nanos();
 
-    /** Milliseconds since 1970-01-01 UTC; may jump. */
+    /** Returns the wall-clock time in milliseconds since 1970-01-01 UTC. It may jump forwards or backwards. */
     long wallMillis();
 }

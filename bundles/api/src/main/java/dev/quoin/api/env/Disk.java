@@ -6,19 +6,19 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The files of a member.
+ * The file system operations of a member. They block on disk I/O, and the caller closes each file that it opens.
  *
- * <p>Nothing written is durable before {@link DiskFile#sync()} of the file and, for a file that is new or
- * renamed, {@link #syncDirectory(Path)} of its directory. Methods may be called from any thread that is
- * never interrupted: an interrupt during file I/O closes the file on some platforms.
+ * <p>A write is durable only after {@link DiskFile#sync()}. A new or renamed file also needs
+ * {@link #syncDirectory(Path)} on its directory. Any thread may call these methods, but it must not be interrupted,
+ * because on some platforms an interrupt during I/O closes the file.
  */
 @ProviderType
 public interface Disk {
 
-    /** Whether a file or directory of this name exists. */
+    /** Returns whether a file or directory of this name exists. */
     boolean exists(Path path);
 
-    /** The names in a directory, sorted; empty where there is no such directory. */
+    /** Returns the sorted names of a directory's entries, or an empty list if the directory does not exist. */
     List<String> list(Path directory) throws IOException;
 
     /** Makes the directory and its missing parents, readable by the owner only (mode 0700). */
@@ -33,16 +33,19 @@ public interface Disk {
     /** Opens a file that must exist, for reading only. */
     DiskFile openReadOnly(Path file) throws IOException;
 
-    /** Renames atomically, replacing the target; durable after {@link #syncDirectory(Path)}. */
+    /**
+     * Renames a file or directory atomically, replacing the target. The change is durable after
+     * {@link #syncDirectory(Path)}.
+     */
     void rename(Path from, Path to) throws IOException;
 
     /**
-     * Gives a file a second name, which must not exist yet, durable after {@link #syncDirectory(Path)}; where the file system
-     * cannot do that, the second name gets a durable copy.
+     * Creates a hard link to a file at a path that must not exist yet. If the file system cannot link the file, it is
+     * copied and the copy is synced. The new name is durable after {@link #syncDirectory(Path)}.
      */
     void link(Path file, Path second) throws IOException;
 
-    /** Deletes a file, or a directory with all that it holds; does nothing where there is none. */
+    /** Deletes a file, or a directory with its contents. Does nothing if the path does not exist. */
     void delete(Path path) throws IOException;
 
     /**
@@ -56,16 +59,19 @@ public interface Disk {
     /** Makes creations, renames and deletions in a directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
-    /** Bytes that can still be written where {@code path} lives, including unused {@link DiskFile#reserve reserved} space. */
+    /**
+     * Returns how many bytes can still be written to the file system that contains the path, including unused
+     * {@link DiskFile#reserve reserved} space.
+     */
     long usableBytes(Path path) throws IOException;
 
     /**
-     * Runs a write to a file that was not opened through this disk, such as a storage engine's. If the write fails because the
-     * file system is full, this releases {@link DiskFile#reserve reserved} space and repeats it, until no such space is left.
-     * The calling thread may be interrupted.
+     * Runs a write to a file that was not opened through this disk, such as a storage engine's. If the write fails
+     * because the file system is full, this releases {@link DiskFile#reserve reserved} space and repeats it, until no
+     * such space is left. The calling thread may be interrupted.
      *
      * @param path the file or its directory
-     * @param bytes how much is written
+     * @param bytes the number of bytes that the write stores
      */
     default void withReservedSpace(Path path, long bytes, Write write) throws IOException {
         write.run();

@@ -6,11 +6,14 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** One open file. One thread at a time; a second one may sync meanwhile. */
+/**
+ * A file opened through a {@link Disk}. One thread at a time may use it, except that a second thread may call
+ * {@link #sync()} concurrently. The methods block on disk I/O. The code that opened the file closes it.
+ */
 @ProviderType
 public interface DiskFile extends AutoCloseable {
 
-    /** Length in bytes. */
+    /** Returns the length of the file in bytes. */
     long size() throws IOException;
 
     /**
@@ -24,14 +27,16 @@ public interface DiskFile extends AutoCloseable {
     void write(ByteBuffer source, long position) throws IOException;
 
     /**
-     * A channel that writes from the present end of the file on. It counts its own bytes, so nothing else may append
-     * meanwhile; closing it leaves the file open.
+     * Returns a channel that appends to the file. The channel tracks its own position, so nothing else may append while
+     * it is in use. Closing the channel leaves the file open.
      */
     default WritableByteChannel appender() throws IOException {
         return new FileEnd(this, size());
     }
 
-    /** Extends the file with zeros to {@code size} bytes, which may leave a hole; never shortens. */
+    /**
+     * Extends the file with zeros to {@code size} bytes, unless it is already that long. The new part may be sparse.
+     */
     void allocate(long size) throws IOException;
 
     /**
@@ -46,18 +51,23 @@ public interface DiskFile extends AutoCloseable {
         return false;
     }
 
-    /** Cuts the file to {@code size} bytes. */
+    /** Truncates the file to {@code size} bytes. */
     void truncate(long size) throws IOException;
 
     /**
-     * Makes all bytes durable that were written before the call (fdatasync). A failure leaves it unknown what is durable: the
-     * caller must not try again and go on as if nothing had happened.
+     * Makes all bytes written before the call durable, like {@code fdatasync}.
+     *
+     * @throws IOException if the sync fails. Written data may then be lost even if a later sync succeeds, so the caller
+     *     must not retry and continue
      */
     void sync() throws IOException;
 
-    /** Takes the file's exclusive lock, which other processes respect; false where another holds it. */
+    /**
+     * Tries to take the file's exclusive advisory lock without waiting, and returns false if the lock is already held.
+     */
     boolean tryLock() throws IOException;
 
+    /** Closes the file and releases its lock. Call {@link #sync()} first if the writes must be durable. */
     @Override
     void close() throws IOException;
 }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.WritableByteChannel;
 
-/** Appends to a file, which stays its opener's to close. */
+/** A channel that appends to a file. Closing the channel leaves the file open. */
 final class FileEnd implements WritableByteChannel {
 
     private final DiskFile file;

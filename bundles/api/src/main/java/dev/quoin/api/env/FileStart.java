@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 
-/** A file as a stream from its first byte on. Closing it leaves the file open. One thread. */
+/**
+ * A channel that reads a {@link DiskFile} sequentially from its first byte. It is not thread-safe. Closing the channel
+ * leaves the file open.
+ */
 public final class FileStart implements ReadableByteChannel {
 
     private final DiskFile file;
     private long position;
     private boolean closed;
 
+    /** Creates a channel over an open file, which the caller must still close. */
     public FileStart(DiskFile file) {
         this.file = file;
     }

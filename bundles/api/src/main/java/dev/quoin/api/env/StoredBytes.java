@@ -7,11 +7,11 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Bytes that can also be read as a stream, any number of times. */
+/** A {@link ByteSource} that can also be read as an input stream, any number of times. */
 @ConsumerType
 public interface StoredBytes extends ByteSource {
 
-    /** A stream from the first byte on, which the caller closes. */
+    /** Opens a stream that starts at the first byte. The caller closes it. */
     InputStream open() throws IOException;
 
     @Override
@@ -21,15 +21,15 @@ public interface StoredBytes extends ByteSource {
         }
     }
 
-    /** Deletes the bytes if they are temporary. They are not read afterwards. */
+    /** Deletes the underlying storage if it is temporary. The bytes must not be read afterwards. */
     default void discard() {}
 
-    /** The bytes of an array, which must not be changed afterwards. */
+    /** Wraps an array without copying it. The caller must not change the array afterwards. */
     static StoredBytes of(byte[] bytes) {
         return () -> new ByteArrayInputStream(bytes);
     }
 
-    /** A part of a file. The file is open only while it is read. */
+    /** Returns a view of a range of bytes in a file. The file is open only while it is read. */
     static StoredBytes of(Disk disk, Path file, long offset, long size) {
         return new FilePart(disk, file, offset, size);
     }

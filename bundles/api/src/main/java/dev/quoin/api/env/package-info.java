@@ -1,9 +1,20 @@
 /**
- * What a member needs of the machine it runs on: disk and clock.
+ * A member's access to the file system and the clock.
  *
- * <p>Provided by {@code env} on a real machine and by the simulation on a virtual one; consumed by
- * every bundle that touches files or time. No other bundle opens a file of the log or of a snapshot
- * directly, so that a test can lose, tear or refuse any write.
+ * <p>The {@code env} bundle provides these services on a real machine, and the simulation provides virtual ones.
+ * Bundles access write-ahead log and snapshot files only through {@link dev.quoin.api.env.Disk}, so that a test can
+ * lose, tear or fail any write. This example replaces a file atomically and durably:
+ *
+ * <pre>{@code
+ * Path temporary = directory.resolve("state.tmp");
+ * disk.delete(temporary);
+ * try (DiskFile file = disk.create(temporary)) {
+ *     file.write(ByteBuffer.wrap(bytes), 0);
+ *     file.sync();
+ * }
+ * disk.rename(temporary, directory.resolve("state"));
+ * disk.syncDirectory(directory);
+ * }</pre>
  */
 @Export
 @Version("1.1.0")

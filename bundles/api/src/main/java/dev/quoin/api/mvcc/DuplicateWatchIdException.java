@@ -1,10 +1,11 @@
 package dev.quoin.api.mvcc;
 
-/** The watch id asked for is in use on this stream. */
+/** Signals that the requested watch ID is already in use on the {@link WatchStream}. */
 public final class DuplicateWatchIdException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with etcd's message and no stack trace. */
     public DuplicateWatchIdException() {
         super("mvcc: duplicate watch ID provided on the WatchStream", null, false, false);
     }

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The key index as of one revision, in a form from which it is rebuilt without a record being read. */
+/**
+ * A serializable view of the in-memory key index at one revision. {@link MvccStores} can restore the index from it
+ * without reading the stored records.
+ */
 @ProviderType
 public interface IndexImage {
 
     /**
-     * Writes the image while the store keeps serving. A compaction meanwhile makes it unusable, which its reader
-     * detects. Call it once, on any thread that may block, while the pinned store is open.
+     * Writes the image while the store keeps serving requests. A concurrent compaction makes the image unusable, which
+     * is detected when it is read. Call this once, on a thread that may block, while the snapshot passed to
+     * {@link MvccStore#indexImage} is open.
      */
     void writeTo(WritableByteChannel target) throws IOException;
 }

@@ -6,49 +6,67 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The keys of a range at one revision, read lazily. While it is open its revision is pinned: a compaction waits, for a limited
- * time, before it deletes what the range needs. After that, reading throws {@link CompactedException}. One thread at a time.
+ * The keys of a range at one revision, which are read on demand. One thread at a time may read them, and reads may
+ * block on disk I/O. The code that opened the range must close it.
+ *
+ * <p>While the range is open, a compaction waits for a limited time before it deletes records that the range needs.
+ * After that time, reading throws {@link CompactedException}.
  */
 @ProviderType
 public interface KeyRange extends AutoCloseable {
-    /** The store's revision when the range was opened (not the one asked for). */
+    /**
+     * Returns the store's current revision at the time the range was opened, which may differ from the requested
+     * revision.
+     */
     long revision();
 
-    /** Number of keys. */
+    /** Returns the number of keys in the range. */
     long count() throws CompactedException;
 
-    /** Starts a pass over the key-values in key order. Each pass returns the same ones. */
+    /**
+     * Returns a new cursor over the key-values in key order. Every cursor of this range returns the same key-values.
+     */
     Cursor cursor(RangeContent content);
 
-    /** Reads again, with its value, a key-value that a cursor returned. */
+    /**
+     * Rereads a key-value that a cursor has returned, including its value.
+     *
+     * @param modRevision the key-value's modification revision
+     * @param position the {@link Cursor#position} just after the cursor returned the key-value
+     */
     KeyValue read(long modRevision, int position) throws CompactedException, BackendException;
 
-    /** Releases the revision. Any thread, any number of times. */
+    /**
+     * Allows compaction to delete the range's records. Any thread may call this method, and further calls do nothing.
+     */
     @Override
     void close();
 
-    /** A range over key-values that are in memory already. */
+    /** Returns a range over key-values that are in memory already. */
     static KeyRange of(RangeResult result) {
         return new LoadedRange(result);
     }
 
-    /** One pass over a range. */
+    /** An iterator over the key-values of a range. */
     @ProviderType
     interface Cursor {
-        /** What {@link #skip} returns at the end. */
+        /** The result of {@link #skip} when no key-value is left. */
         int END = -1;
 
-        /** The next key-value, or null at the end. */
+        /** Returns the next key-value, or null at the end. */
         @Nullable
         KeyValue next() throws CompactedException, BackendException;
 
-        /** Passes the next key-value and returns its serialized size, or {@link #END}. May do without reading the value. */
+        /**
+         * Skips the next key-value and returns its serialized size in bytes, or {@link #END} if there is none. An
+         * implementation may avoid reading the value.
+         */
         default int skip() throws CompactedException, BackendException {
             KeyValue keyValue = next();
             return keyValue == null ? END : keyValue.getSerializedSize();
         }
 
-        /** With its modification revision, identifies the last key-value to {@link KeyRange#read}. */
+        /** Returns the position of the last key-value, which {@link KeyRange#read} needs to read it again. */
         int position();
     }
 }

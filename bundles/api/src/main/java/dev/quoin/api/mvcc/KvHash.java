@@ -1,11 +1,11 @@
 package dev.quoin.api.mvcc;
 
 /**
- * Hash of the key-value history, as {@code HashKV} answers it.
+ * A hash of the key-value history, as returned by the {@code HashKV} RPC.
  *
- * @param hash CRC-32C, unsigned in 32 bits
- * @param compactRevision compacted revision at that moment, -1 before the first compaction
- * @param hashRevision revision that was hashed
- * @param currentRevision the store's revision at that moment
+ * @param hash the CRC-32C, as an unsigned 32-bit number
+ * @param compactRevision the compaction revision when the hash was computed, or -1 before the first compaction
+ * @param hashRevision the revision up to which the history was hashed
+ * @param currentRevision the store's current revision
  */
 public record KvHash(int hash, long compactRevision, long hashRevision, long currentRevision) {}

@@ -1,10 +1,11 @@
 package dev.quoin.api.mvcc;
 
 /**
- * A lease.
+ * The state of a lease at one point in time.
  *
- * @param id its id
+ * @param id the lease ID
  * @param ttlSeconds the granted time to live
- * @param remainingSeconds time left, rounded down; negative once it has expired, -1 where this lessor is not primary
+ * @param remainingSeconds the time left, rounded down; it is negative after expiry, and -1 if the {@link Lessor} is not
+ *     the primary
  */
 public record Lease(long id, long ttlSeconds, long remainingSeconds) {}

@@ -1,10 +1,11 @@
 package dev.quoin.api.mvcc;
 
-/** There is such a lease already. */
+/** Signals that a lease with the requested ID already exists. */
 public final class LeaseExistsException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with etcd's message and no stack trace. */
     public LeaseExistsException() {
         super("lease already exists", null, false, false);
     }

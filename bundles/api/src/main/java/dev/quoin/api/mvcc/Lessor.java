@@ -7,64 +7,79 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The leases. Granting, revoking and checkpointing are replicated and belong to the apply thread. Renewal and expiry are
- * the primary's alone (the leader's): a lessor that is not primary never lets a lease expire. Everything else is for any
- * thread.
+ * The manager of a member's leases.
+ *
+ * <p>{@link #grant}, {@link #revoke} and {@link #checkpoint} change replicated state, so only the apply thread may call
+ * them. Any thread may call the other methods. The leader's lessor is the <em>primary</em>, and only the primary renews
+ * leases and lets them expire. A <em>checkpoint</em> replicates a lease's remaining time, so that a new leader does not
+ * restart the full time to live.
  */
 @ProviderType
 public interface Lessor {
 
     /**
-     * Grants a lease; a time to live below the least one is raised to it.
+     * Creates and stores a lease. A time to live below {@link MvccOptions#minLeaseTtlSeconds} is raised to that
+     * minimum.
      *
-     * @param id not 0
+     * @param id the ID of the new lease, which must not be 0
      */
     Lease grant(StoreTxn txn, long id, long ttlSeconds) throws LeaseExistsException, LeaseTtlTooLargeException;
 
     /** Revokes a lease and deletes its keys, in sorted order, in one transaction of {@code store}. */
     void revoke(StoreTxn txn, MvccStore store, long id) throws LeaseNotFoundException;
 
-    /** Sets the remaining time of a lease, as the primary saw it; unknown leases are passed over. */
+    /**
+     * Records the remaining time that the primary reported for a lease. A time of 0 clears the checkpoint. An unknown
+     * lease is ignored.
+     */
     void checkpoint(StoreTxn txn, long id, long remainingSeconds);
 
     /**
-     * Starts a lease's time again; primary only.
+     * Restarts a lease's time to live, if this lessor is the primary.
      *
-     * @return the time to live in seconds, -1 where this lessor is not primary (any more): nothing is known then
-     * @throws LeaseNotFoundException also where the lease has expired and waits to be revoked
+     * @return the time to live in seconds, or -1 if this lessor is not the primary, in which case the lease is not
+     *     looked up
+     * @throws LeaseNotFoundException if the lease does not exist, or has expired and is waiting to be revoked
      */
     long renew(long id) throws LeaseNotFoundException;
 
     /**
-     * Whether a checkpoint of the lease is applied, or was returned by {@link #checkpointsDue} and is not applied yet. A renewal
-     * of such a lease outlasts this primary only once a later checkpoint of 0 seconds is applied.
+     * Returns whether the lease has a checkpoint, either applied or returned by {@link #checkpointsDue} and still
+     * pending. A renewal of such a lease survives a change of leader only after a later checkpoint of 0 seconds has
+     * been applied.
      */
     default boolean checkpointed(long id) {
         return false;
     }
 
-    /** A lease, or null. */
+    /** Returns the lease with this ID, or null if there is none. */
     @Nullable
     Lease lookup(long id);
 
-    /** The keys attached to a lease, sorted; empty for an unknown one. */
+    /** Returns the keys attached to a lease in ascending order, or an empty list if the lease does not exist. */
     List<ByteString> keys(long id);
 
-    /** All leases, ordered by the time they expire, as etcd lists them. */
+    /** Returns all leases, ordered by the time they expire, as etcd lists them. */
     List<Lease> leases();
 
-    /** Becomes primary: all leases get their (remaining) time to live and {@code extendMillis} on top. */
+    /**
+     * Makes this lessor the primary. Each lease restarts with its checkpointed remaining time, or else its full time to
+     * live, plus {@code extendMillis}.
+     */
     void promote(long extendMillis);
 
-    /** Stops being primary: no lease expires any more. */
+    /** Ends this lessor's role as the primary, so that it no longer lets leases expire. */
     void demote();
 
-    /** Whether this lessor is the primary. */
+    /** Returns whether this lessor is the primary. */
     boolean primary();
 
-    /** Expired leases that are to be revoked now, at most {@code limit}; each is given out again only after a retry time. */
+    /**
+     * Returns the IDs of at most {@code limit} expired leases, which the caller should revoke. A lease that is not
+     * revoked is returned again after a retry interval.
+     */
     List<Long> expired(int limit);
 
-    /** Leases whose remaining time should be checkpointed now, at most {@code limit}. */
+    /** Returns at most {@code limit} leases for which the caller should now propose a checkpoint. */
     List<Lease> checkpointsDue(int limit);
 }

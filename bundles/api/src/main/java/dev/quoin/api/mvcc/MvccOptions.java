@@ -1,16 +1,16 @@
 package dev.quoin.api.mvcc;
 
 /**
- * What a member decides about its key-value state.
+ * The settings with which an {@link MvccStore} is opened.
  *
- * @param compactionBatchLimit revisions that compaction deletes in one go
+ * @param compactionBatchLimit the maximum number of revisions that a compaction deletes in one batch
  * @param compactionSleepMillis pause between two such batches
- * @param minLeaseTtlSeconds least time to live of a lease: etcd's rule is {@code ceil(3 * electionTicks / 2 *
- *     heartbeat)} in whole seconds
+ * @param minLeaseTtlSeconds the minimum time to live of a lease; etcd uses 1.5 election timeouts, rounded up to whole
+ *     seconds
  * @param keepTombstoneAtCompaction whether a compaction keeps a tombstone that lies exactly at its revision (etcd from
  *     3.4.34 and 3.5.16 on)
- * @param hashCompactions whether the history is hashed at each compaction, before its records are deleted (etcd from 3.5 on),
- *     which reads all records up to its revision
+ * @param hashCompactions whether the history is hashed at each compaction, before its records are deleted (etcd from
+ *     3.5 on), which reads all records up to its revision
  * @param persistLeaseCheckpoints whether the remaining time of a checkpoint is stored, so that it outlives a restart
  */
 public record MvccOptions(
@@ -21,7 +21,7 @@ public record MvccOptions(
         boolean hashCompactions,
         boolean persistLeaseCheckpoints) {
 
-    /** Options without hashes of compactions, and with checkpoints that are stored. */
+    /** Creates options that persist lease checkpoints and do not hash the history at compactions. */
     public MvccOptions(
             int compactionBatchLimit,
             int compactionSleepMillis,

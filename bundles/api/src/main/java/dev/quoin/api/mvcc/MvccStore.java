@@ -11,48 +11,53 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Every key at every revision.
+ * A key-value store that keeps the earlier versions of each key until they are compacted.
  *
- * <p>A revision is a pair: main, one for each writing transaction, and sub, counted from 0 within it. An empty store is at
- * main revision 1. {@link #begin(StoreTxn)}, {@link #compact}, {@link #runningHash}, {@link #walk} and
- * {@link #indexImage} belong to the apply thread; all else to any thread.
+ * <p>Each transaction that writes gets the next <em>main revision</em>, and its changes get sub-revisions counted from
+ * 0. An empty store is at main revision 1.
+ *
+ * <p>Only the apply thread may call {@link #begin(StoreTxn)}, {@link #compact}, {@link #runningHash}, {@link #walk} and
+ * {@link #indexImage}. Any thread may call the other methods. Reading keys and computing hashes may block on disk I/O.
  */
 @ProviderType
 public interface MvccStore extends AutoCloseable {
 
-    /** Main revision of the last ended transaction. */
+    /** Returns the current revision, which is that of the last ended transaction that changed a key. */
     long revision();
 
-    /** Revision of the last compaction, or -1 before the first. */
+    /** Returns the revision of the last compaction, or -1 if there has been none. */
     long compactRevision();
 
     /**
-     * Reads keys in bytewise order.
+     * Reads a key, or a range of keys in ascending byte order.
      *
-     * @param end null for the single key; the empty string for all keys from {@code key} on
-     * @param atRevision 0 for the newest
-     * @param limit most keys returned, 0 for all; the count is always of all
-     * @throws CompactedException where the revision is below the compacted one
-     * @throws FutureRevisionException where the revision is above {@link #revision()}
+     * @param end the exclusive end of the range; null reads only {@code key}, and an empty value reads all keys from
+     *     {@code key} on
+     * @param atRevision the revision to read at, or 0 for the current one
+     * @param limit the maximum number of keys to return, or 0 for no limit; it does not affect the result's count
+     * @throws CompactedException if the revision is below the compacted one
+     * @throws FutureRevisionException if the revision is above {@link #revision()}
      */
     RangeResult range(ByteString key, @Nullable ByteString end, long atRevision, long limit, RangeContent content)
             throws CompactedException, FutureRevisionException, BackendException;
 
     /**
-     * Opens a range to be read lazily; the arguments are those of {@link #range}. The default reads all of it at once.
+     * Opens a range whose keys are read on demand. The arguments and exceptions are those of {@link #range}. The caller
+     * closes the result. The default implementation reads the whole range at once.
      */
     default KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
             throws CompactedException, FutureRevisionException, BackendException {
         return KeyRange.of(range(key, end, atRevision, 0, RangeContent.KEYS_AND_VALUES));
     }
 
-    /** An estimate of the heap that the key index and the leases take, in bytes. */
+    /** Returns an estimate of the heap that the key index and the leases take, in bytes. */
     default long heapBytes() {
         return 0;
     }
 
     /**
-     * An estimate of the heap that one transaction needs, beyond {@link #heapBytes}, to delete the keys of a range.
+     * Returns an estimate of the heap that one transaction needs, beyond {@link #heapBytes}, to delete the keys of a
+     * range.
      *
      * @param end as for {@link #range}; the answer for all keys takes constant time
      */
@@ -60,55 +65,64 @@ public interface MvccStore extends AutoCloseable {
         return 0;
     }
 
-    /** Begins a writing transaction inside the store's; one at a time. */
+    /**
+     * Begins a write transaction within a transaction of the underlying store. The caller must end both.
+     *
+     * @throws IllegalStateException if another {@link MvccTxn} is open
+     */
     MvccTxn begin(StoreTxn txn);
 
     /**
-     * Compacts to a revision. The index and the answers change at once; deleting goes on in the background, in batches
-     * that never hold up writers for long.
+     * Discards the history before a revision. New reads of earlier revisions fail immediately. The records are deleted
+     * in the background, in batches that delay writers only briefly.
      *
-     * @return completes when the deleted revisions are physically gone
+     * @return a stage that completes when the records have been deleted
+     * @throws CompactedException if the revision is not greater than {@link #compactRevision()}
+     * @throws FutureRevisionException if the revision is greater than {@link #revision()}
      */
     CompletionStage<Void> compact(StoreTxn txn, long revision) throws CompactedException, FutureRevisionException;
 
     /**
-     * etcd's hash of all revisions up to one, the same on every member with the same history. Revision 0 stands for the
-     * newest; below it there is nothing, and that is hashed. At a revision of {@link #compactionHashes} it is that one.
+     * Computes etcd's hash of the history up to a revision. Members with the same history return the same hash. If
+     * {@link #compactionHashes} has a hash for the revision, that hash is returned.
+     *
+     * @param revision the last revision to include, or 0 for the current one; a negative number hashes an empty history
      */
     KvHash hashKv(long revision) throws CompactedException, FutureRevisionException, IOException;
 
     /**
-     * The hashes made at the last compactions, each at its revision with what the compaction before it had left, newest
-     * first; at most ten. None where they are not made, and none for a compaction that began before the last one ended.
+     * Returns the hashes computed at up to ten recent compactions, newest first. Each covers the records that the
+     * previous compaction left, up to its own revision. The list is empty unless {@link MvccOptions#hashCompactions} is
+     * set. A compaction that began before the previous one ended has no hash.
      */
     List<KvHash> compactionHashes();
 
-    /** etcd's hash of the whole database. */
+    /** Computes etcd's hash of the whole database, as returned by the {@code Hash} RPC. */
     int hash() throws IOException;
 
     /**
-     * Sums to compare between members after the same entry; costs next to nothing. The apply thread, between transactions.
+     * Returns checksums that members can compare after applying the same Raft entry. This reads no records. Call it on
+     * the apply thread, between transactions.
      */
     RunningHash runningHash();
 
-    /**
-     * Begins a walk over the stored records as of now, which reads them all back. The apply thread, between transactions.
-     */
+    /** Starts a scan that verifies the records stored so far. Call this on the apply thread, between transactions. */
     StoredWalk walk();
 
     /**
-     * The key index as of now. The apply thread, between transactions.
+     * Returns an image of the key index at the current revision. Call this on the apply thread, between transactions.
      *
-     * @param pinned the store as of now; to be kept open as long as the image is used
+     * @param pinned a snapshot of the store's current state, which the caller keeps open while the image is used
      */
     IndexImage indexImage(BackendSnapshot pinned);
 
-    /** The leases. */
+    /** Returns the manager of this store's leases. */
     Lessor lessor();
 
-    /** Opens a stream of watchers; events and answers go to the listener. */
+    /** Opens a stream of watchers that report to the listener. The caller closes the stream. */
     WatchStream watch(WatchListener listener);
 
+    /** Stops the delivery of watch events and background compaction. The underlying store stays open. */
     @Override
     void close();
 }

@@ -7,31 +7,33 @@ import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Opens the key-value state of a member. */
+/** The service that opens an {@link MvccStore} on a {@link StateStore}. The caller closes both stores. */
 @ProviderType
 public interface MvccStores {
 
     /**
-     * Reads the store's revisions and leases, rebuilds the key index and resumes an unfinished compaction. Takes time
-     * proportional to the number of revisions; cancelled by closing {@code store}.
+     * Opens the key-value store: reads its revisions and leases, rebuilds the key index, and resumes an unfinished
+     * compaction. This blocks for a time proportional to the number of revisions. Closing {@code store} cancels it.
      */
     MvccStore open(StateStore store, MvccOptions options) throws IOException;
 
     /**
-     * The same with the key index that belongs to the store, so that the records need not be read. One that turns out to be of
-     * no use is left alone, and they are read.
+     * Opens the key-value store with a saved key index, which avoids reading the records. If the saved index is
+     * unusable, it is ignored and the index is rebuilt from the records.
      *
-     * @param index what an {@link IndexImage} of the same state has written
+     * @param index the bytes written by an {@link IndexImage} of the same state
      */
     default MvccStore open(StateStore store, MvccOptions options, ReadableByteChannel index) throws IOException {
         return open(store, options);
     }
 
     /**
-     * The same for a store that is being filled: all buckets but {@link Bucket#KEY} are in it already, and what goes into
-     * that one is walked here once, from the first record to the last, instead of being read from the store.
+     * Opens the key-value store while the underlying store is being restored. All buckets except {@link Bucket#KEY}
+     * must already be filled. This method scans that bucket of {@code records} once, from start to end, instead of
+     * reading it from the store.
      *
-     * @param records whose walk over {@link Bucket#KEY} puts into the store what it gives; not read afterwards
+     * @param records a snapshot whose cursor over {@link Bucket#KEY} also writes each record to the store; it is not
+     *     used after this call
      */
     default MvccStore open(StateStore store, MvccOptions options, BackendSnapshot records) throws IOException {
         try (BackendSnapshot.Cursor cursor = records.scan(Bucket.KEY, new byte[0], null)) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A writing transaction. Its changes share one main revision, and are seen by others, and by watchers, when it ends. The
- * apply thread only.
+ * A write transaction of an {@link MvccStore}. Its changes share one main revision, and become visible to readers and
+ * watchers when it ends. There is no rollback. Only the apply thread may use it.
  */
 @ProviderType
 public interface MvccTxn {
@@ -17,40 +17,46 @@ public interface MvccTxn {
     /**
      * Sets a key and attaches it to a lease.
      *
-     * @param lease 0 for none; the caller has checked that it exists
-     * @return the main revision of this transaction once it has written
+     * @param lease the ID of a lease whose existence the caller has checked, or 0 for no lease
+     * @return the main revision of this transaction
      */
     long put(ByteString key, ByteString value, long lease);
 
-    /** Deletes keys in order; number of deleted keys. */
+    /**
+     * Deletes a key or a range of keys, specified as for {@link MvccStore#range}, and returns the number of deleted
+     * keys.
+     */
     long deleteRange(ByteString key, @Nullable ByteString end);
 
-    /** Reads with this transaction's own writes; {@code atRevision} 0 for the newest. */
+    /** Reads keys like {@link MvccStore#range}, but also sees this transaction's own writes. */
     RangeResult range(ByteString key, @Nullable ByteString end, long atRevision, long limit, RangeContent content)
             throws CompactedException, FutureRevisionException, BackendException;
 
     /**
-     * Opens a range with the writes that this transaction has made so far, and none of its later ones. It may be read on any
-     * thread once the transaction has ended. The default reads all of it at once.
+     * Opens a range that sees the writes this transaction has made so far, but not its later ones. Any thread may read
+     * the range after the transaction has ended. The caller closes it. The default implementation reads the whole range
+     * at once.
      */
     default KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
             throws CompactedException, FutureRevisionException, BackendException {
         return KeyRange.of(range(key, end, atRevision, 0, RangeContent.KEYS_AND_VALUES));
     }
 
-    /** The newest live version of a key with this transaction's own writes, or null. */
+    /** Returns the current version of a key, including this transaction's writes, or null if the key does not exist. */
     @Nullable
     KeyValue get(ByteString key) throws BackendException;
 
-    /** The store's revision as this transaction would leave it now: its own main revision if it has written. */
+    /** Returns the revision that the store would have if this transaction ended now. */
     long revision();
 
-    /** The key-values written so far; deletions hold the key and the revision only. */
+    /** Returns the key-values written so far; deletions hold the key and the revision only. */
     List<KeyValue> changes();
 
     /**
-     * Publishes the revision and tells the watchers. The store's transaction may end before or after; several transactions
-     * may follow each other in one of the store's.
+     * Ends the transaction, makes its changes visible, and notifies the watchers. The underlying {@code StoreTxn} may
+     * end before or after this call, and may contain several consecutive transactions of this type.
+     *
+     * @throws IllegalStateException if the transaction has already ended
      */
     void end();
 }

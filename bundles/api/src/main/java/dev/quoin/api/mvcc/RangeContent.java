@@ -1,10 +1,11 @@
 package dev.quoin.api.mvcc;
 
-/** What a range brings back. */
+/** Selects the data that a range read returns. */
 public enum RangeContent {
+    /** Complete key-values. */
     KEYS_AND_VALUES,
     /** Key-values without their value bytes. */
     KEYS,
-    /** The count only. */
+    /** Only the number of keys. */
     COUNT
 }

@@ -1,14 +1,15 @@
 package dev.quoin.api.mvcc;
 
 /**
- * Two sums that are kept up with each write, to be compared between members after the same entry. They are no part of the
- * stored state.
+ * Two 128-bit checksums that are updated with each write. Members compare them after applying the same Raft entry, to
+ * detect diverging state. They are not part of the stored state.
  *
  * @param revision main revision of the last ended transaction
- * @param liveHigh upper half of the sum over all living keys: key, revisions, version, whether there is a lease
- * @param liveLow lower half
- * @param since revision after which the other sum began: what the store held when it was opened
- * @param writtenHigh upper half of the sum over all records written after {@code since}: everything in them
- * @param writtenLow lower half
+ * @param liveHigh the upper half of the checksum of all existing keys, which covers each key, its revisions, its
+ *     version and whether it has a lease
+ * @param liveLow the lower half of the checksum of all existing keys
+ * @param since the store's revision when it was opened
+ * @param writtenHigh the upper half of the checksum of the complete records written after revision {@code since}
+ * @param writtenLow the lower half of the checksum of the written records
  */
 public record RunningHash(long revision, long liveHigh, long liveLow, long since, long writtenHigh, long writtenLow) {}

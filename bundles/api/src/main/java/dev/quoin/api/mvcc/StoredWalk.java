@@ -5,24 +5,25 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A walk over the records that a {@link MvccStore} had stored when the walk began, a piece at a time: nothing is pinned
- * between two pieces. One thread at a time.
+ * An incremental scan that verifies the records of an {@link MvccStore} against its key index. It covers the records
+ * that existed when it began. It holds no snapshot between calls, and need not be closed. One thread at a time may use
+ * it.
  */
 @ProviderType
 public interface StoredWalk {
 
     /**
-     * Reads on.
+     * Reads and verifies the next records. This blocks on disk I/O.
      *
-     * @param bytesMax about how much, keys and values together; at least one record is read
+     * @param bytesMax the approximate number of key and value bytes to read; at least one record is read if any is left
      * @return the bytes read, 0 at the end
-     * @throws dev.quoin.api.backend.CorruptRecordException where a record is not as it was stored
+     * @throws dev.quoin.api.backend.CorruptRecordException if a record fails its checksum, or cannot be decoded
      */
     long read(long bytesMax) throws BackendException;
 
     /**
-     * After the end: what the records say that the sums in memory do not, for a person, or null. Null also where a compaction
-     * went beyond the revision at which the walk began, so that there is nothing left to compare.
+     * Returns a message for the operator if the records disagree with the key index. Returns null if they agree, if the
+     * scan has not finished, or if a compaction has passed the revision at which the scan began.
      */
     @Nullable
     String difference();

@@ -4,19 +4,22 @@ import dev.quoin.rpc.mvccpb.Event;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Events of whole revisions, shared by all watchers that see the same. Immutable. */
+/**
+ * An immutable batch of watch events. A revision is never split across batches. Watchers that receive the same events
+ * may share one batch.
+ */
 @ProviderType
 public interface WatchEvents {
 
-    /** The store's revision when the batch was made: what the response's header says. */
+    /** Returns the store's revision when the batch was created, for the header of the watch response. */
     long revision();
 
-    /** The events in order. */
+    /** Returns the events in order. */
     List<Event> events();
 
     /**
-     * The events as the field {@code events} (number 11) of a {@code WatchResponse} on the wire: encoded once, on first
-     * use. Must not be changed.
+     * Returns the protobuf encoding of the events as field 11 ({@code events}) of a {@code WatchResponse}. The array is
+     * computed on first use and then shared, so the caller must not change it.
      */
     byte[] encoded();
 }

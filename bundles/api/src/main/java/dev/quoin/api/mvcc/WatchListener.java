@@ -2,18 +2,23 @@ package dev.quoin.api.mvcc;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Takes what watchers see. Called from the store's threads, for one stream by one at a time; must not block. */
+/**
+ * Receives the events of a {@link WatchStream}. It is called on the store's threads and on threads that call the
+ * stream, but never concurrently for one stream. Its methods must not block.
+ */
 @ConsumerType
 public interface WatchListener {
 
     /**
-     * Offers the events of whole revisions; an empty batch says that the watcher has seen everything up to its revision.
+     * Offers a batch of events for one watcher. An empty batch is a progress notification: the watcher has received all
+     * events up to the batch's revision.
      *
-     * @return false where the listener is full: the watcher falls behind, holds nothing in memory, and goes on from the
-     *     same revision after {@link WatchStream#resume()}
+     * @param watchId the watcher's ID, or -1 for a progress notification for the whole stream
+     * @return true if the batch was accepted, or false if the listener is full. A watcher whose events are refused
+     *     pauses without buffering them, and continues from the same revision after {@link WatchStream#resume()}
      */
     boolean offer(long watchId, WatchEvents events);
 
-    /** Says that a watcher was ended because the revisions it still needs are compacted. */
+    /** Reports that a watcher was canceled because revisions that it still needs have been compacted. */
     void compacted(long watchId, long compactRevision);
 }

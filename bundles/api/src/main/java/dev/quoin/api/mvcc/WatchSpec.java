@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watcher watches.
+ * The keys and events that a new watcher subscribes to.
  *
- * @param watchId id asked for, 0 to have one chosen
- * @param key first key
- * @param end null for the single key; the empty string for all keys from {@code key} on; else the exclusive end
- * @param startRevision first revision of interest, 0 for the next one
+ * @param watchId the requested ID, or 0 to let the stream assign one
+ * @param key the key to watch, or the start of the range
+ * @param end the exclusive end of the range; null watches only {@code key}, and an empty value watches all keys from
+ *     {@code key} on
+ * @param startRevision the first revision to report, or 0 to start with the next change
  * @param withoutPuts whether put events are left out
  * @param withoutDeletes whether delete events are left out
- * @param previous whether events carry the key-value before them
+ * @param previous whether each event includes the key-value as it was before the change
  */
 public record WatchSpec(
         long watchId,

@@ -9,28 +9,31 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface WatchStream extends AutoCloseable {
 
     /**
-     * Begins a watcher. Its events are offered to the listener in revision order, from the start revision on; where
-     * that is already compacted the listener is notified of that instead.
+     * Creates a watcher. Its events are offered to the listener in revision order, beginning with the start revision.
+     * If that revision has been compacted, {@link WatchListener#compacted} is called instead.
      *
-     * @return the watcher's id: the one asked for, or the lowest one not yet given out on this stream
-     * @throws DuplicateWatchIdException where the id asked for is in use
-     * @throws EmptyWatchRangeException where the range holds no key
+     * @return the requested ID or, if that was 0, the next unused ID of this stream
+     * @throws DuplicateWatchIdException if the id asked for is in use
+     * @throws EmptyWatchRangeException if the end of the range is not greater than its start
      */
     long create(WatchSpec spec) throws DuplicateWatchIdException, EmptyWatchRangeException;
 
-    /** Ends a watcher; false where there is none of this id. */
+    /** Cancels a watcher, and returns false if this stream has no watcher with that ID. */
     boolean cancel(long watchId);
 
     /**
-     * Offers an empty batch at the current revision to a watcher that has seen everything; nothing to one that has not.
-     * -1 asks for one batch on behalf of the stream, given once all of its watchers have seen everything.
+     * Requests a progress notification, which is an empty batch at the current revision. The request is ignored if the
+     * watcher has not yet received all its events.
+     *
+     * @param watchId the watcher's ID, or -1 for one notification for the whole stream, which is sent once all its
+     *     watchers have caught up
      */
     void requestProgress(long watchId);
 
-    /** Says that the listener takes batches again after it refused one. */
+    /** Resumes delivery after the listener has refused a batch. Call this when the listener has room again. */
     void resume();
 
-    /** Ends all watchers. */
+    /** Cancels all watchers of this stream. */
     @Override
     void close();
 }

@@ -1,8 +1,20 @@
 /**
- * Every key at every revision, the leases that hold keys, and the watchers of both.
+ * The multi-version key-value store, with its leases and watches.
  *
- * <p>Provided by {@code mvcc}, consumed by {@code server}. Writing happens on one thread, the apply
- * thread; reading happens on any thread and never waits for a write to reach the disk.
+ * <p>The {@code mvcc} bundle provides this API, and {@code server} uses it. All writes are made by the <em>apply
+ * thread</em>, which applies committed Raft entries. Any thread may read keys, and such a read never waits for a write
+ * to reach the disk. The apply thread writes a key without a lease like this:
+ *
+ * <pre>{@code
+ * StoreTxn storeTxn = stateStore.begin();
+ * try {
+ *     MvccTxn txn = mvccStore.begin(storeTxn);
+ *     txn.put(key, value, 0);
+ *     txn.end();
+ * } finally {
+ *     storeTxn.end();
+ * }
+ * }</pre>
  */
 @Export
 @Version("1.0.1")

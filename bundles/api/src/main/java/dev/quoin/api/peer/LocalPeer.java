@@ -3,17 +3,17 @@ package dev.quoin.api.peer;
 import java.util.List;
 
 /**
- * What a member says about itself in the headers of each request to another.
+ * The identity that the local member announces to its peers, and the timeouts of its peer connections.
  *
- * @param memberId own id
+ * @param memberId this member's ID
  * @param clusterId id of the cluster; other clusters' members are refused
  * @param serverVersion announced version such as {@code 3.4.23}
- * @param minClusterVersion lowest version it works with, such as {@code 3.0.0}
- * @param peerUrls own advertised peer URLs
+ * @param minClusterVersion the lowest cluster version that this member supports, such as {@code 3.0.0}
+ * @param peerUrls this member's advertised peer URLs
  * @param electionMillis election time-out, from which connect time-outs derive
- * @param readMillis how long a stream from another member may be silent; a third of it is the time between signs of life,
- *     so all members should have the same
- * @param writeMillis how long a stream to another member may take nothing
+ * @param readMillis the time after which an incoming stream that delivers no data is closed. Heartbeats are sent at a
+ *     third of this interval, so all members should use the same value
+ * @param writeMillis the time after which an outgoing stream that accepts no data is closed
  */
 public record LocalPeer(
         long memberId,
@@ -25,10 +25,12 @@ public record LocalPeer(
         long readMillis,
         long writeMillis) {
 
-    /** What etcd takes for both, where nothing or less is asked for. */
+    /**
+     * The default read and write timeout of peer streams. As in etcd, the server raises lower settings to this value.
+     */
     public static final long STREAM_MILLIS = 5_000;
 
-    /** A member with the usual time-outs of streams. */
+    /** Describes a member whose read and write timeouts are both {@link #STREAM_MILLIS}. */
     public LocalPeer(
             long memberId,
             long clusterId,

@@ -12,41 +12,50 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** What a transport tells its member. Any thread, also event loops: no method may block. */
+/**
+ * The callbacks through which a {@link PeerTransport} delivers messages and events to its member. They are called on
+ * any thread, including network event loops, so only {@link #keepSnapshotData} may block.
+ */
 @ConsumerType
 public interface PeerReceiver {
 
     /**
-     * A message for this member, in the order in which its sender's stream carried it.
+     * Receives a Raft message. The messages of one stream arrive in the order in which they were sent.
      *
-     * @return false if it was not taken because too many wait; the sender's stream goes on
+     * @return false if the message was dropped, for example because too many are queued; the stream stays open
      */
     boolean received(Message message);
 
     /**
-     * Where the state goes that follows a SNAP message. Makes no file before the first write.
+     * Returns a sink for the database that follows a SNAP message. The sink must not create a file before its first
+     * write.
      *
-     * @param mediaType what the sender calls the bytes, see {@link SnapshotCargo#mediaType}
+     * @param mediaType the format that the sender declared; see {@link SnapshotCargo#mediaType}
      */
     SnapshotSink snapshotSink(Message message, String mediaType);
 
     /**
-     * A SNAP message whose state is durable where {@link SnapshotSink#finish} said. It is the receiver's from now on.
+     * Receives a SNAP message after its database has been stored durably. The receiver takes ownership of the files at
+     * {@code state}, which is the path that {@link SnapshotSink#finish} returned.
      *
-     * @param done receives null once Raft has taken the message, else the failure
+     * @param done the callback to invoke with null once Raft has accepted the message, or otherwise with the failure
      */
     void snapshotReceived(Message message, Path state, Consumer<@Nullable Throwable> done);
 
     /**
-     * Keeps the data of a SNAP message that is coming in, reading it to its end. A thread that may block.
+     * Reads the {@link Snapshot#data} of an incoming SNAP message to its end, and stores it. This method may block. The
+     * default implementation keeps the bytes on the heap.
      *
-     * @return what the transport hands back with the message, or else discards
+     * @return the stored bytes, which the transport either passes to {@code snapshotReceived} or discards
      */
     default StoredBytes keepSnapshotData(InputStream data) throws IOException {
         return StoredBytes.of(data.readAllBytes());
     }
 
-    /** As {@link #snapshotReceived(Message, Path, Consumer)}, with the snapshot's data beside the message. */
+    /**
+     * Receives a SNAP message like {@link #snapshotReceived(Message, Path, Consumer)}, with the snapshot's data passed
+     * separately. The receiver discards the data when it no longer needs it.
+     */
     default void snapshotReceived(Message message, StoredBytes data, Path state, Consumer<@Nullable Throwable> done) {
         Snapshot whole;
         try {
@@ -60,10 +69,10 @@ public interface PeerReceiver {
         snapshotReceived(message.withSnapshot(whole), state, done);
     }
 
-    /** Whether a member of this id was removed from the cluster for good. */
+    /** Returns whether the member with this ID has been permanently removed from the cluster. */
     boolean removed(long id);
 
-    /** A message to a member could not be delivered. */
+    /** Reports that a message to the given member could not be delivered. */
     void unreachable(long id);
 
     /**
@@ -72,12 +81,12 @@ public interface PeerReceiver {
      */
     void departed(long id);
 
-    /** How the sending of a snapshot ended. */
+    /** Reports that a snapshot transfer to the given member has ended, and whether that member received it. */
     void snapshotSent(long id, boolean received);
 
-    /** Another member says that this one was removed from the cluster; it must stop. */
+    /** Reports that another member has rejected this member as removed from the cluster. This member must stop. */
     void removedFromCluster(long toldBy);
 
-    /** The URLs under which a sender says it can be reached; it may not be a member yet. */
+    /** Reports the peer URLs that a sender has announced. The sender may not be a known member yet. */
     void introduced(long id, List<String> peerUrls);
 }

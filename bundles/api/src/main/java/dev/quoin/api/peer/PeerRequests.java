@@ -3,13 +3,16 @@ package dev.quoin.api.peer;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Plain HTTP requests to other members' peer ports, over their TLS. Any thread; does not block. */
+/**
+ * An HTTP client for other members' peer ports, which uses the peer TLS settings. It is thread-safe, and does not
+ * block.
+ */
 @ProviderType
 public interface PeerRequests {
 
     /**
-     * Sends one request. Completes exceptionally with {@link java.io.IOException} when no answer came in time, on an event
-     * loop: dependants must not block.
+     * Sends a request. The future fails with a {@link java.io.IOException} if no response arrives in time. It completes
+     * on a network event loop, so dependent actions must not block.
      */
     CompletableFuture<PeerResponse> send(PeerRequest request);
 }

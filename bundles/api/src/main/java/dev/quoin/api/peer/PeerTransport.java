@@ -9,56 +9,62 @@ import java.util.Objects;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Carries messages to other members as rafthttp does. Any thread, unless a method says otherwise; no method blocks.
+ * Sends Raft messages to other members with etcd's rafthttp protocol. Unless a method says otherwise, any thread may
+ * call it and it does not block.
  *
- * <p>A message that cannot leave at once is dropped, and its destination is reported to the {@link PeerReceiver} as
- * unreachable; Raft resends what is needed.
+ * <p>A message that cannot be sent immediately is dropped, and {@link PeerReceiver#unreachable} is called. Raft
+ * retransmits as needed.
  */
 @ProviderType
 public interface PeerTransport extends AutoCloseable {
 
     /**
-     * Sends messages, each to the member it names, in order for each member. Messages to ID 0, to this member and to
-     * unknown members are dropped. Never called with a SNAP: see {@link #sendSnapshot}. Raft's thread; never throws.
+     * Sends each message to its recipient, in order for each recipient. Messages to ID 0, to this member and to unknown
+     * members are dropped. SNAP messages must be sent with {@link #sendSnapshot} instead. The Raft thread calls this
+     * method, which never throws.
      */
     void send(List<Message> messages);
 
     /**
-     * Sends a SNAP message and the database that belongs to it. {@link PeerReceiver#snapshotSent} tells how it ended, and
-     * {@code cargo} is closed then. At most one snapshot is under way to a member; another ends as not received.
+     * Starts sending a SNAP message and its database. When the transfer ends, the transport closes {@code cargo} and
+     * calls {@link PeerReceiver#snapshotSent}. Only one transfer to each member runs at a time; a second one is
+     * reported as not received.
      */
     void sendSnapshot(Message message, SnapshotCargo cargo);
 
     /**
-     * As {@link #sendSnapshot(Message, SnapshotCargo)}, with the snapshot's data beside the message instead of in it. The data
-     * is not read after {@code cargo} is closed. A thread that may block.
+     * Sends a snapshot like {@link #sendSnapshot(Message, SnapshotCargo)}, with the snapshot's data passed separately
+     * from the message. The data is not read after {@code cargo} is closed. This method may block.
      *
-     * @throws IOException if nothing was sent and {@code cargo} is still the caller's
+     * @throws IOException if the transfer could not start; the caller must then close {@code cargo}
      */
     default void sendSnapshot(Message message, StoredBytes data, SnapshotCargo cargo) throws IOException {
         Snapshot snapshot = Objects.requireNonNull(message.snapshot());
         sendSnapshot(message.withSnapshot(new Snapshot(snapshot.metadata(), data.toByteArray())), cargo);
     }
 
-    /** Begins to talk to a member; with a member that is known already its URLs change. */
+    /** Adds a member and starts connecting to it, or updates the URLs of a known member. */
     void putPeer(long id, List<String> peerUrls);
 
-    /** Remembers where answers to a sender that is not yet a known member go: by single requests only. */
+    /**
+     * Records the URLs of a sender that is not yet a known member, so that it can be answered. Messages to it are sent
+     * as individual HTTP requests, not over a stream.
+     */
     void putRemote(long id, List<String> peerUrls);
 
-    /** Stops talking to a member; what it sends from now on is refused as from one that was removed. */
+    /** Removes a member from the transport, and closes the connections to it. */
     void removePeer(long id);
 
-    /** Stops talking to all members. */
+    /** Removes all members from the transport, and closes the connections to them. */
     void removeAllPeers();
 
     /**
-     * Since when a member is reachable, in nanoseconds of the monotonic clock of {@code dev.quoin.api.env.Clock}; 0 while it
-     * is not.
+     * Returns the {@link dev.quoin.api.env.Clock#nanos} at which a member became reachable, or 0 if it is unreachable
+     * or unknown.
      */
     long activeSince(long id);
 
-    /** Ends all connections; a second call does nothing. Bounded: 2 s. */
+    /** Closes all connections, and blocks for at most 2 seconds. Further calls do nothing. */
     @Override
     void close();
 }

@@ -2,16 +2,19 @@ package dev.quoin.api.peer;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The service of the bundle {@code peer}. Any thread. */
+/** The service that opens a member's {@link PeerTransport}. Any thread may call it. */
 @ProviderType
 public interface PeerTransports {
 
     /**
-     * Begins to carry messages for a member. Returns at once; connections are made in the background. At most one transport
-     * is open at a time: it owns {@code /raft} on the peer listeners until it is closed.
+     * Opens a transport, which connects to peers in the background and serves {@code /raft} on the peer listeners until
+     * the caller closes it. Only one transport can be open, so a previous one is closed first.
      */
     PeerTransport open(LocalPeer local, PeerReceiver receiver);
 
-    /** Sends plain requests to other members' peer ports, also while no transport is open, as a joining member must. */
+    /**
+     * Returns the HTTP client for other members' peer ports. It works without an open transport, so a joining member
+     * can use it.
+     */
     PeerRequests requests();
 }

@@ -5,27 +5,35 @@ import java.nio.channels.WritableByteChannel;
 import java.util.function.LongConsumer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A whole state on its way to another member, and what has to be let go of afterwards. */
+/** The database that is sent to another member after a SNAP message. The transport closes it when the transfer ends. */
 @ConsumerType
 public interface SnapshotCargo extends AutoCloseable {
 
-    /** What etcd says of the bbolt file that it sends, and expects. */
+    /** The media type of a bbolt database file, which is the format that etcd sends and expects. */
     String DATABASE = "application/octet-stream";
 
-    /** What the bytes are: {@link #DATABASE}, or a form that the receiver has said it takes. */
+    /**
+     * Returns the format of the bytes, which is {@link #DATABASE} or another media type that the receiver has declared
+     * it accepts.
+     */
     String mediaType();
 
-    /** Number of bytes, for logs and meters; known before the first of them, and exact for a {@link #DATABASE}. */
+    /**
+     * Returns the size in bytes, for logs and metrics. It is available before the transfer starts. It is exact for
+     * {@link #DATABASE}, and may be an estimate for other formats.
+     */
     long size();
 
     /**
-     * Writes it from the first byte to the last. Once, on a thread that may block.
+     * Writes the whole database to the channel. The transport calls this once, on a thread that may block.
      *
      * @param progress receives the number of bytes written so far
      */
     void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException;
 
-    /** Lets the state go that is read. Called once, on a thread that may block. */
+    /**
+     * Releases the store snapshot that this transfer reads. The transport calls this once, on a thread that may block.
+     */
     @Override
     void close();
 }

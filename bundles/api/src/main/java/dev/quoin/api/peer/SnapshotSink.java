@@ -5,21 +5,23 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Where the bytes of a whole state go that another member sends. One thread, which may block. */
+/**
+ * Stores the database that another member sends after a SNAP message. One thread calls the methods, and they may block.
+ */
 @ConsumerType
 public interface SnapshotSink {
 
-    /** Takes the next bytes, all of them. */
+    /** Appends all remaining bytes of the buffer. */
     void write(ByteBuffer part) throws IOException;
 
     /**
-     * There are no more bytes: makes what has come durable.
+     * Makes the received database durable. The transport calls this after the last write.
      *
-     * @return where it is
-     * @throws IOException where something is missing, or is not what was sent
+     * @return the path of the stored database
+     * @throws IOException if the data is found to be incomplete or corrupt, or cannot be stored
      */
     Path finish() throws IOException;
 
-    /** Deletes what has been received, after any other method has failed. */
+    /** Deletes the data received so far. The transport calls this if the transfer fails. */
     void discard();
 }

@@ -1,8 +1,16 @@
 /**
- * The way to the other members: Raft's messages, snapshots, and plain requests from member to member.
+ * Communication between members: Raft messages, snapshots and plain HTTP requests.
  *
- * <p>Consumed by {@code server}, provided by {@code peer}, which speaks etcd's rafthttp. What a member answers on its peer
- * port beside Raft ({@code /members}, {@code /leases}, ...) are {@link dev.quoin.api.endpoint.HttpHandler}s of {@code server}.
+ * <p>The {@code peer} bundle provides this API with etcd's rafthttp protocol, and {@code server} uses it. Other paths
+ * of the peer port, such as {@code /members} and {@code /leases}, are served by
+ * {@link dev.quoin.api.endpoint.HttpHandler} services of {@code server}. A member uses the transport like this, and
+ * closes it when it stops:
+ *
+ * <pre>{@code
+ * PeerTransport transport = transports.open(localPeer, receiver);
+ * transport.putPeer(otherId, List.of("http://10.0.0.2:2380"));
+ * transport.send(messages);
+ * }</pre>
  */
 @Export
 @Version("1.0.1")

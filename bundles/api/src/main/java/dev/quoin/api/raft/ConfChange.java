@@ -4,52 +4,55 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A change of the configuration (paper §6, thesis §4). One change with transition {@link ConfChangeTransition#AUTO} is
- * written in the first form ({@link EntryType#CONF_CHANGE}), which every etcd server applies; anything else in the
- * second ({@link EntryType#CONF_CHANGE_V2}), which etcd's Raft understands but its servers refuse.
+ * A change of the cluster's membership (paper §6, thesis §4). A single change with the transition
+ * {@link ConfChangeTransition#AUTO} is encoded as {@code raftpb.ConfChange}, which every etcd server applies. Any other
+ * is encoded as {@code raftpb.ConfChangeV2}, which etcd's Raft library supports but its servers refuse.
  *
- * @param id the request id, kept in the first form only
- * @param transition how to change over
- * @param changes what to change; empty together with AUTO leaves a joint configuration
- * @param context opaque to Raft
+ * @param id the request ID, which only {@code raftpb.ConfChange} stores
+ * @param transition whether a joint configuration is used, and how it is left
+ * @param changes the individual changes; an empty list with the transition AUTO exits a joint configuration
+ * @param context application data that Raft does not interpret
  */
 @SuppressWarnings("ArrayRecordComponent") // the context is opaque and handed through
 public record ConfChange(long id, ConfChangeTransition transition, List<ConfChangeSingle> changes, byte[] context) {
 
     private static final byte[] NO_CONTEXT = {};
 
-    /** Copies the changes. */
+    /** Creates a change with an immutable copy of the list. */
     public ConfChange {
         changes = List.copyOf(changes);
     }
 
-    /** One change in the first form. */
+    /** Creates a change of one member, which is encoded as {@code raftpb.ConfChange}. */
     public static ConfChange single(long id, ConfChangeType type, long nodeId, byte[] context) {
         return new ConfChange(id, ConfChangeTransition.AUTO, List.of(new ConfChangeSingle(type, nodeId)), context);
     }
 
-    /** Several changes at once, in the second form. */
+    /** Creates a change that can affect several members at once through a joint configuration. */
     public static ConfChange joint(ConfChangeTransition transition, List<ConfChangeSingle> changes) {
         return new ConfChange(0, transition, changes, NO_CONTEXT);
     }
 
-    /** The change that leaves a joint configuration. */
+    /** Creates the change that exits a joint configuration. */
     public static ConfChange leaveJoint() {
         return new ConfChange(0, ConfChangeTransition.AUTO, List.of(), NO_CONTEXT);
     }
 
-    /** The change that changes nothing: what to apply in place of a committed change that is refused. */
+    /**
+     * Returns a no-op change with the same ID and context. Pass it to {@link Raft#applyConfChange} if the application
+     * rejects this committed change.
+     */
     public ConfChange refused() {
         return new ConfChange(
                 id, ConfChangeTransition.AUTO, List.of(new ConfChangeSingle(ConfChangeType.UPDATE_NODE, 0)), context);
     }
 
-    /** True if this only leaves a joint configuration. */
+    /** Returns whether this change only exits a joint configuration. */
     public boolean isLeaveJoint() {
         return transition == ConfChangeTransition.AUTO && changes.isEmpty();
     }
 
-    /** The type of the entry that carries this change. */
+    /** Returns the type of the entry that carries this change. */
     public EntryType entryType() {
         return transition == ConfChangeTransition.AUTO && changes.size() == 1
                 ? EntryType.CONF_CHANGE

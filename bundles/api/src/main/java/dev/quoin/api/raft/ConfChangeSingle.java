@@ -1,10 +1,10 @@
 package dev.quoin.api.raft;
 
 /**
- * One step of a {@link ConfChange}.
+ * The part of a {@link ConfChange} that affects one member.
  *
- * @param type what to do
- * @param nodeId with which member; {@link Raft#NONE} makes the step void, as etcd does with a change that it refuses at
- *     apply
+ * @param type the kind of change
+ * @param nodeId the member's ID. {@link Raft#NONE} makes the change a no-op, which is how etcd applies a change that it
+ *     rejects
  */
 public record ConfChangeSingle(ConfChangeType type, long nodeId) {}

@@ -1,12 +1,12 @@
 package dev.quoin.api.raft;
 
-/** How to get from one configuration to the next (paper §6, thesis §4.3); numbered as in {@code raftpb}. */
+/** Selects whether a {@link ConfChange} uses a joint configuration (paper §6, thesis §4.3). */
 public enum ConfChangeTransition {
-    /** Directly if one change suffices, else through a joint configuration that is left automatically. */
+    /** Applies a single change directly, and handles several changes like {@link #JOINT_IMPLICIT}. */
     AUTO(0),
-    /** Through a joint configuration that the leader leaves by itself. */
+    /** Enters a joint configuration, which the leader exits automatically. */
     JOINT_IMPLICIT(1),
-    /** Through a joint configuration that stays until a change without content is proposed. */
+    /** Enters a joint configuration, which lasts until the application proposes {@link ConfChange#leaveJoint()}. */
     JOINT_EXPLICIT(2);
 
     private static final ConfChangeTransition[] BY_NUMBER = values();
@@ -17,13 +17,13 @@ public enum ConfChangeTransition {
         this.number = number;
     }
 
-    /** The number on the wire. */
+    /** Returns the number of this constant in {@code raftpb}. */
     public int number() {
         return number;
     }
 
     /**
-     * The transition with the given wire number.
+     * Returns the transition with the given wire number.
      *
      * @throws IllegalArgumentException if there is none
      */

@@ -1,6 +1,6 @@
 package dev.quoin.api.raft;
 
-/** What a {@link ConfChangeSingle} does; numbered as in {@code raftpb}. */
+/** The kinds of change that a {@link ConfChangeSingle} can make. */
 public enum ConfChangeType {
     /** Adds a voter, or promotes a learner. */
     ADD_NODE(0),
@@ -19,13 +19,13 @@ public enum ConfChangeType {
         this.number = number;
     }
 
-    /** The number on the wire. */
+    /** Returns the number of this constant in {@code raftpb}. */
     public int number() {
         return number;
     }
 
     /**
-     * The type with the given wire number.
+     * Returns the type with the given wire number.
      *
      * @throws IllegalArgumentException if there is none
      */

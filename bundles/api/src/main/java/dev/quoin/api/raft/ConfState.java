@@ -18,7 +18,7 @@ public record ConfState(
     /** A configuration without members. */
     public static final ConfState EMPTY = new ConfState(List.of(), List.of(), List.of(), List.of(), false);
 
-    /** Copies the lists. */
+    /** Creates a configuration with immutable copies of the lists. */
     public ConfState {
         voters = List.copyOf(voters);
         learners = List.copyOf(learners);
@@ -26,12 +26,12 @@ public record ConfState(
         learnersNext = List.copyOf(learnersNext);
     }
 
-    /** A simple configuration of voters and learners. */
+    /** Creates a configuration that is not joint. */
     public static ConfState of(List<Long> voters, List<Long> learners) {
         return new ConfState(voters, learners, List.of(), List.of(), false);
     }
 
-    /** True while two voter sets must agree. */
+    /** Returns whether this is a joint configuration, in which decisions need a majority of both voter sets. */
     public boolean isJoint() {
         return !votersOutgoing.isEmpty();
     }

@@ -3,24 +3,24 @@ package dev.quoin.api.raft;
 import java.util.Arrays;
 
 /**
- * One slot of the replicated log (paper §5.3). Two entries with the same index and term are the same entry.
+ * An entry of the replicated log (paper §5.3). Raft guarantees that entries with the same index and term are identical.
  *
- * @param type how to read the data
+ * @param type the kind of payload
  * @param term the term of the leader that made the entry, from 1
  * @param index the position in the log, from 1
- * @param data the payload, shared and never written after construction
+ * @param data the payload, which is not copied and must not be changed
  */
 @SuppressWarnings("ArrayRecordComponent") // payloads stay one array from the wire to the log and to peers
 public record Entry(EntryType type, long term, long index, byte[] data) {
 
     private static final byte[] NO_DATA = {};
 
-    /** An entry without data, as a new leader appends it. */
+    /** Creates an entry without data, such as a new leader appends at the start of its term. */
     public static Entry empty(long term, long index) {
         return new Entry(EntryType.NORMAL, term, index, NO_DATA);
     }
 
-    /** The payload size in bytes, the measure of every size limit. */
+    /** Returns the length of the payload in bytes, on which the size limits of {@link RaftConfig} are based. */
     public int size() {
         return data.length;
     }

@@ -1,12 +1,12 @@
 package dev.quoin.api.raft;
 
-/** What the data of an {@link Entry} means; numbered as in {@code raftpb}. */
+/** The kinds of payload that an {@link Entry} can hold. */
 public enum EntryType {
     /** A request for the state machine; empty data is the entry that a new leader appends (paper §8). */
     NORMAL(0),
-    /** One membership change in the first form ({@code raftpb.ConfChange}). */
+    /** A single membership change, encoded as {@code raftpb.ConfChange}. */
     CONF_CHANGE(1),
-    /** Membership changes in the second form ({@code raftpb.ConfChangeV2}); empty data leaves a joint configuration. */
+    /** Membership changes encoded as {@code raftpb.ConfChangeV2}. An empty payload exits a joint configuration. */
     CONF_CHANGE_V2(2);
 
     private static final EntryType[] BY_NUMBER = values();
@@ -17,13 +17,13 @@ public enum EntryType {
         this.number = number;
     }
 
-    /** The number on the wire. */
+    /** Returns the number of this constant in {@code raftpb}. */
     public int number() {
         return number;
     }
 
     /**
-     * The type with the given wire number.
+     * Returns the type with the given wire number.
      *
      * @throws IllegalArgumentException if there is none
      */

@@ -1,17 +1,17 @@
 package dev.quoin.api.raft;
 
 /**
- * Where a log ends, as Raft compares logs (paper §5.4.1): by term first, then by index.
+ * The position of a log's last entry. Raft compares logs by its term first, and then by its index (paper §5.4.1).
  *
- * @param term of the last entry
- * @param index of the last entry
+ * @param term the term of the last entry
+ * @param index the index of the last entry
  */
 public record LogPosition(long term, long index) {
 
-    /** The end of a log that holds nothing. */
+    /** The position of an empty log. */
     public static final LogPosition START = new LogPosition(0, 0);
 
-    /** Whether a log that ends here is at least as up-to-date as one that ends there. */
+    /** Returns whether a log that ends at this position is at least as up-to-date as one that ends at {@code other}. */
     public boolean isAtLeast(LogPosition other) {
         return term > other.term || (term == other.term && index >= other.index);
     }

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
  * One message between members, with the fields of {@code raftpb.Message}. Which fields carry meaning depends on the
  * type; the others are 0, false or empty.
  *
- * @param type what is asked or answered
- * @param to the receiver
- * @param from the sender
+ * @param type the kind of request or response
+ * @param to the ID of the receiver
+ * @param from the ID of the sender
  * @param term the sender's term; 0 for messages without one (PROP, READ_INDEX, local ones)
- * @param logTerm APP: term of the entry at {@code index}; votes: term of the candidate's last entry; rejected APP_RESP:
- *     the term at {@code rejectHint}
+ * @param logTerm in APP, the term of the entry at {@code index}; in a vote request, the term of the candidate's last
+ *     entry; in a rejecting APP_RESP, the term of the entry at {@code rejectHint}
  * @param index APP: the entry before {@code entries}; APP_RESP: the last index acknowledged, or the one rejected;
  *     votes: the candidate's last index; READ_INDEX_RESP: the read index
  * @param entries APP and PROP: consecutive entries; READ_INDEX and READ_INDEX_RESP: one entry whose data is the context
  * @param commit the sender's commit index, in HEARTBEAT never beyond what the receiver acknowledged
- * @param snapshot SNAP only
- * @param reject whether an answer is a refusal, or SNAP_STATUS a failure
+ * @param snapshot the snapshot of a SNAP message, and otherwise null
+ * @param reject whether a response rejects the request or, in SNAP_STATUS, whether the transfer failed
  * @param rejectHint rejected APP_RESP: an index at or below which the logs may agree
  * @param context HEARTBEAT and its answer: the read-index context; VOTE and PRE_VOTE: {@code CampaignTransfer} for a
  *     forced election; empty for none
@@ -42,17 +42,19 @@ public record Message(
 
     private static final byte[] NO_CONTEXT = {};
 
-    /** A message with type and addresses only. */
+    /** Creates a message that has only a type, a receiver, a sender and a term. */
     public static Message of(MessageType type, long to, long from, long term) {
         return builder(type).to(to).from(from).term(term).build();
     }
 
-    /** Starts a message whose other fields are 0, false or empty. */
+    /** Returns a builder for a message of this type, whose other fields start as 0, false or empty. */
     public static Builder builder(MessageType type) {
         return new Builder(type);
     }
 
-    /** The same message with another snapshot, for senders that attach the state at the last moment. */
+    /**
+     * Returns a copy of this message with another snapshot, so that a sender can attach the data just before sending.
+     */
     public Message withSnapshot(Snapshot replacement) {
         return new Message(
                 type, to, from, term, logTerm, index, entries, commit, replacement, reject, rejectHint, context);
@@ -165,7 +167,7 @@ public record Message(
             return this;
         }
 
-        /** The message. */
+        /** Creates the message from the fields set so far. */
         public Message build() {
             return new Message(
                     type, to, from, term, logTerm, index, entries, commit, snapshot, reject, rejectHint, context);

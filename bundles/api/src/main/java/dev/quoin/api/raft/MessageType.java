@@ -1,16 +1,22 @@
 package dev.quoin.api.raft;
 
-/** What a {@link Message} asks or answers; numbered and, in {@link #wireName()}, named as in {@code raftpb}. */
+/**
+ * The kinds of {@link Message}, with the numbers and names of {@code raftpb}. A <em>local</em> type stands for an event
+ * within one member, and is never sent over the network.
+ */
 public enum MessageType {
-    /** Local: start an election. */
+    /** A local request to start an election. */
     HUP(0, "MsgHup"),
-    /** Local: the leader's heartbeat is due. */
+    /** A local signal that the leader should send heartbeats. */
     BEAT(1, "MsgBeat"),
     /** Proposed entries, local or forwarded to the leader. */
     PROP(2, "MsgProp"),
     /** AppendEntries (paper §5.3): entries after (index, logTerm), and the commit index. */
     APP(3, "MsgApp"),
-    /** Response to {@link #APP} and {@link #SNAP}; a rejection hints at (rejectHint, logTerm). */
+    /**
+     * The response to {@link #APP} or {@link #SNAP}. In a rejection, {@code rejectHint} and {@code logTerm} tell the
+     * leader where the logs may agree.
+     */
     APP_RESP(4, "MsgAppResp"),
     /** RequestVote (paper §5.2) with the candidate's last (index, logTerm). */
     VOTE(5, "MsgVote"),
@@ -18,7 +24,9 @@ public enum MessageType {
     VOTE_RESP(6, "MsgVoteResp"),
     /** InstallSnapshot (paper §7). */
     SNAP(7, "MsgSnap"),
-    /** Leader's heartbeat: a commit index the follower surely has, and a read-index context. */
+    /**
+     * The leader's heartbeat. It carries a commit index that is within the follower's log, and a read-index context.
+     */
     HEARTBEAT(8, "MsgHeartbeat"),
     /** Response to {@link #HEARTBEAT}, returning its context. */
     HEARTBEAT_RESP(9, "MsgHeartbeatResp"),
@@ -26,9 +34,12 @@ public enum MessageType {
     UNREACHABLE(10, "MsgUnreachable"),
     /** Local: the outcome of sending a snapshot. */
     SNAP_STATUS(11, "MsgSnapStatus"),
-    /** Local: the leader checks that it still hears a majority. */
+    /** A local signal that the leader should check whether a majority is still responding. */
     CHECK_QUORUM(12, "MsgCheckQuorum"),
-    /** Hand leadership to {@code from} (thesis §3.10); forwarded to the leader. */
+    /**
+     * A request to transfer leadership to the member in {@link Message#from()} (thesis §3.10). A follower forwards it
+     * to the leader.
+     */
     TRANSFER_LEADER(13, "MsgTransferLeader"),
     /** The leader asks its successor to campaign at once. */
     TIMEOUT_NOW(14, "MsgTimeoutNow"),
@@ -38,7 +49,10 @@ public enum MessageType {
     READ_INDEX_RESP(16, "MsgReadIndexResp"),
     /** Asks whether the receiver would vote for the sender in this later term (thesis §9.6). */
     PRE_VOTE(17, "MsgPreVote"),
-    /** Response to {@link #PRE_VOTE}; granted in the asked term, refused in the responder's. */
+    /**
+     * The response to {@link #PRE_VOTE}. It carries the requested term if it grants the vote, and otherwise the
+     * responder's term.
+     */
     PRE_VOTE_RESP(18, "MsgPreVoteResp"),
     /** Reserved by {@code raftpb}; never sent. */
     STORAGE_APPEND(19, "MsgStorageAppend"),
@@ -48,7 +62,7 @@ public enum MessageType {
     STORAGE_APPLY(21, "MsgStorageApply"),
     /** Reserved by {@code raftpb}; never sent. */
     STORAGE_APPLY_RESP(22, "MsgStorageApplyResp"),
-    /** Local: a follower forgets its leader, so that it may vote again within the lease. */
+    /** A local request that a follower forget its leader; see {@link Raft#forgetLeader()}. */
     FORGET_LEADER(23, "MsgForgetLeader");
 
     private static final MessageType[] BY_NUMBER = values();
@@ -61,17 +75,17 @@ public enum MessageType {
         this.wireName = wireName;
     }
 
-    /** The number on the wire. */
+    /** Returns the number of this constant in {@code raftpb}. */
     public int number() {
         return number;
     }
 
-    /** The name in etcd's logs and metrics. */
+    /** Returns the name in etcd's logs and metrics. */
     public String wireName() {
         return wireName;
     }
 
-    /** True for inputs that a member makes for itself and must never accept from the network. */
+    /** Returns whether this is a local type, which a member must never accept from the network. */
     public boolean isLocal() {
         return switch (this) {
             case HUP,
@@ -88,7 +102,7 @@ public enum MessageType {
         };
     }
 
-    /** True for answers, which only members of the configuration may send. */
+    /** Returns whether this is a response, which is accepted only from members of the configuration. */
     public boolean isResponse() {
         return switch (this) {
             case APP_RESP, VOTE_RESP, HEARTBEAT_RESP, READ_INDEX_RESP, PRE_VOTE_RESP -> true;
@@ -97,7 +111,7 @@ public enum MessageType {
     }
 
     /**
-     * The type with the given wire number.
+     * Returns the type with the given wire number.
      *
      * @throws IllegalArgumentException if there is none
      */

@@ -4,20 +4,21 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One member of a Raft group as a state machine: no I/O, no threads, no clock. Not thread-safe; one thread owns it.
+ * The Raft state machine of one member. It performs no I/O, starts no threads, reads no clock and never blocks. It is
+ * not thread-safe: one thread, the owner, makes all calls.
  *
- * <p>The owner loops: give inputs; while {@link #hasReady()}, take one {@link #ready()}, do what it says, call
- * {@link #advance()}. At most one Ready is outstanding. Between {@code ready()} and {@code advance()} all inputs are
- * allowed: proposals gather for the next write, and ticks go on while a disk stalls; what they produce is in the next
- * Ready.
+ * <p>The owner passes in ticks, messages and proposals. Whenever {@link #hasReady()} is true, it calls
+ * {@link #ready()}, does the work that the {@link Ready} lists, and calls {@link #advance()}. Between these two calls
+ * the Ready is <em>outstanding</em>, and no other can be taken. The owner may continue to pass inputs during that time,
+ * and their results appear in the next Ready.
  *
- * <p>The stable log lives in memory here, from the last {@link #compact} on. A failed write is fatal: there is no way to
- * take a Ready back.
+ * <p>All log entries since the last {@link #compact} are kept in memory. A Ready cannot be undone, so the member must
+ * stop if it fails to persist one.
  */
 @ProviderType
 public interface Raft {
 
-    /** No member. */
+    /** The member ID that stands for no member, for example when no leader is known. */
     long NONE = 0;
 
     /** Advances Raft's clock by one tick, which drives elections, heartbeats and the leader's lease. */
@@ -27,23 +28,24 @@ public interface Raft {
     void campaign();
 
     /**
-     * Asks the others whether they would vote for this member, and starts an election only if a majority would, whether
-     * or not pre-vote is configured (thesis §9.6). No member's term rises meanwhile, so it may be called at any time.
+     * Asks the other members whether they would vote for this one, and starts an election only if a majority would
+     * (thesis §9.6). This works even if pre-vote is not configured. Asking does not increase any member's term, so it
+     * is safe at any time.
      */
     void preCampaign();
 
     /**
      * Proposes one normal entry. A follower forwards it to its leader, and a forwarded proposal may be lost silently.
      *
-     * @param data kept, not copied
-     * @throws ProposalDroppedException if it was certainly not appended
+     * @param data the payload, which is not copied and must not be changed afterwards
+     * @throws ProposalDroppedException if the proposal was neither appended nor forwarded
      */
     void propose(byte[] data) throws ProposalDroppedException;
 
     /**
      * Proposes normal entries that are appended together, in order, or not at all.
      *
-     * @param data one array an entry, kept, not copied
+     * @param data one payload for each entry; the arrays are not copied and must not be changed afterwards
      * @throws ProposalDroppedException if none was appended
      */
     void propose(List<byte[]> data) throws ProposalDroppedException;
@@ -57,16 +59,17 @@ public interface Raft {
     void proposeConfChange(ConfChange change) throws ProposalDroppedException;
 
     /**
-     * Takes a message from another member. Ignores stale messages, unknown and local types, and responses from members
-     * that are not in the configuration.
+     * Processes a message from another member. Stale messages, unknown and local types, and responses from members
+     * outside the configuration are ignored.
      */
     void step(Message message);
 
     /**
-     * Asks for a read index; the answer comes as a {@link ReadState} with the same context, or never (no leader, lost
-     * messages, too many waiting): ask again after a while, with a new context.
+     * Requests the index that a linearizable read must wait for. The answer arrives later as a {@link ReadState} with
+     * the same context. The request is silently dropped if there is no leader, a message is lost or too many requests
+     * are waiting, so retry with a new context after a timeout.
      *
-     * @param context unique among all members, restarts and retries
+     * @param context an identifier that is unique across all members, restarts and retries
      */
     void readIndex(byte[] context);
 
@@ -77,121 +80,138 @@ public interface Raft {
     void reportUnreachable(long id);
 
     /**
-     * Tells a leader how sending a snapshot ended. Without this report a follower stays without appends until it answers.
+     * Tells a leader that a snapshot transfer has ended. Without this report, the leader sends no entries to that
+     * follower until the follower responds.
      *
-     * @param received false if it failed on the way
+     * @param received false if the transfer failed
      */
     void reportSnapshot(long id, boolean received);
 
     /**
-     * Whether this member leads, and has not sent a commit index as high as {@code index} to a follower that is not paused.
-     * The next {@link Ready} or {@link Urgent} sends it, so an owner need not ask.
+     * Returns whether this member is the leader and has yet to send a commit index of at least {@code index} to a
+     * follower whose replication is not paused. The next {@link Ready} or {@link Urgent} sends the commit index anyway,
+     * so the owner need not check this.
      */
     boolean owesCommit(long index);
 
     /** Sends the commit index with the next Ready to each follower that lacks it. A leader does so without this call too. */
     void tellCommit();
 
-    /** Makes a follower forget its leader, so that it may vote for another within the lease (checkQuorum). */
+    /**
+     * Makes a follower forget its leader, so that it can grant votes at once even if {@link RaftConfig#checkQuorum()}
+     * is set. This has no effect with {@link ReadOnlyOption#LEASE_BASED} reads.
+     */
     void forgetLeader();
 
-    /** True if {@link #ready()} has something to do. False while a Ready is outstanding. */
+    /** Returns whether {@link #ready()} has work for the owner. The result is false while a Ready is outstanding. */
     boolean hasReady();
 
     /**
-     * What to do next.
+     * Returns the next batch of work. The owner calls {@link #advance()} when it has done that work.
      *
      * @throws IllegalStateException if a Ready is outstanding
      */
     Ready ready();
 
     /**
-     * Takes, while a Ready is being persisted, what need not wait for it: heartbeats, appends to followers, answers to reads.
-     * Optional: what is not taken here is in the next Ready. Allowed at any time.
+     * Removes and returns the output that need not wait until the outstanding {@link Ready} is persisted: heartbeats,
+     * appends to followers and confirmed reads. The owner may call this at any time, or never, because output that is
+     * not taken here appears in the next Ready.
      *
-     * <p>Nothing comes any more once a Ready has been outstanding for an election timeout: a leader whose disk stalls falls
-     * silent, so that the others elect one that can write. An owner that notices a stall earlier may {@linkplain
-     * #transferLeadership transfer leadership} and send what comes here.
+     * <p>Once a Ready has been outstanding for an election timeout, the result is empty. A leader with a stalled disk
+     * therefore stops sending heartbeats, and the other members elect a new leader. An owner that detects the stall
+     * earlier may call {@link #transferLeadership}, and send the messages that this method then returns.
      */
     Urgent urgent();
 
     /**
-     * Says that the outstanding {@link Ready} is persisted and its committed entries are handed to the state machine.
-     * Only now does a leader count its own log towards a quorum, so a single voter commits only after its sync;
-     * likewise a candidate its own vote.
+     * Reports that the outstanding {@link Ready} has been persisted, and its committed entries passed to the
+     * application. Only then does a leader count its own entries, or a candidate its own vote, towards a quorum. A
+     * cluster with one voter therefore commits an entry only after syncing it.
      *
      * @throws IllegalStateException if no Ready is outstanding
      */
     void advance();
 
     /**
-     * Applies a committed configuration change; for one that the application refuses, {@link ConfChange#refused()}.
-     * Called once for each configuration change entry handed out, in their order, at any time after {@link #ready()}.
+     * Applies a committed configuration change. Call this once for each configuration change in
+     * {@link Ready#committedEntries()}, in log order, at any time after {@link #ready()}. If the application rejects
+     * the change, pass {@link ConfChange#refused()} instead.
      *
      * @return the configuration after this change, as {@link #confState()}
      */
     ConfState applyConfChange(ConfChange change);
 
     /**
-     * Forgets the log up to and including an index; its term is kept. At or below the first index it does nothing.
+     * Discards the in-memory entries up to and including an index, but remembers the term of that entry. Does nothing
+     * if they have already been discarded.
      *
-     * @param index at most {@link #applied()}
+     * @param index the last entry to discard, at most {@link #applied()}
      */
     void compact(long index);
 
     /**
-     * Forgets the oldest entries, as {@link #compact} does, but only until {@link #logBytes()} is at most {@code bytesMax}. By
-     * default it forgets all up to the index.
+     * Discards the oldest entries like {@link #compact}, but stops once {@link #logBytes()} is at most
+     * {@code bytesMax}. The default implementation discards all entries up to the index.
      *
-     * @param index the last entry that may go; at most {@link #applied()}
+     * @param index the last entry that may be discarded, at most {@link #applied()}
      */
     default void compactToSize(long index, long bytesMax) {
         compact(index);
     }
 
-    /** The length of the data of all entries in memory; 0 if that is not known. */
+    /**
+     * Returns the total payload size of the entries in memory, in bytes, or 0 if the implementation does not track it.
+     */
     default long logBytes() {
         return 0;
     }
 
-    /** A copy of the state, with each member's progress on a leader. */
+    /** Returns a copy of the state, with each member's progress on a leader. */
     Status status();
 
-    /** Leader and role as they are now. */
+    /** Returns the current leader and this member's role. */
     SoftState softState();
 
-    /** The leader of the current term, or {@link #NONE}. */
+    /** Returns the leader of the current term, or {@link #NONE}. */
     long leader();
 
-    /** The current term. */
+    /** Returns the current term. */
     long term();
 
     /**
-     * The configuration as of the last change or snapshot that the owner applied: what a snapshot at that index has to
-     * hold. A snapshot that was just received is in force already (see {@link #status()}) but not in here.
+     * Returns the configuration after the last change or snapshot that the owner has applied, which is the one to
+     * record in a snapshot at that index. The configuration of a snapshot that was received but not yet applied appears
+     * only in {@link #status()}.
      */
     ConfState confState();
 
-    /** Whether the durable log is still behind {@link RaftStart#acknowledged}. Once false, it stays false. */
+    /**
+     * Returns whether this member still lacks entries that it acknowledged and then lost; see
+     * {@link RaftStart#acknowledged}. Once the result is false, it stays false.
+     */
     boolean owesEntries();
 
-    /** The first index in the log; everything before is compacted. */
+    /** Returns the first index in the log; everything before is compacted. */
     long firstIndex();
 
-    /** The last index in the log, durable or not; {@code firstIndex() - 1} if the log is empty. */
+    /** Returns the last index in the log, durable or not; {@code firstIndex() - 1} if the log is empty. */
     long lastIndex();
 
-    /** The last index up to which all entries are durable here. */
+    /** Returns the index up to which all entries are durable on this member. */
     long stable();
 
-    /** The highest index known to be committed. */
+    /** Returns the highest index known to be committed. */
     long committed();
 
-    /** The highest index handed out by an advanced {@link Ready}, as an entry or within a snapshot. */
+    /**
+     * Returns the highest index that was delivered for applying, as an entry or in a snapshot, and confirmed by
+     * {@link #advance()}.
+     */
     long applied();
 
     /**
-     * Entries of the log, durable or not.
+     * Returns a range of log entries, including those that are not durable yet.
      *
      * @param from the first index, at least {@link #firstIndex()}
      * @param to the index after the last, at most {@code lastIndex() + 1}
@@ -200,9 +220,9 @@ public interface Raft {
     List<Entry> entries(long from, long to);
 
     /**
-     * The term of the entry at an index, also at the index before {@link #firstIndex()}.
+     * Returns the term of the entry at an index, which may also be the index just before {@link #firstIndex()}.
      *
-     * @throws IndexOutOfBoundsException if it is not known
+     * @throws IndexOutOfBoundsException if the term at that index is not known
      */
     long termAt(long index);
 }

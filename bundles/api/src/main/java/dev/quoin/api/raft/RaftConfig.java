@@ -3,25 +3,28 @@ package dev.quoin.api.raft;
 import java.util.random.RandomGenerator;
 
 /**
- * The settings of one member. Sizes are bytes of entry data, plus 16 an entry where messages and committed entries are cut.
+ * The Raft settings of one member. Sizes are bytes of entry payload. The limits for one message and for the committed
+ * entries of one {@link Ready} count 16 additional bytes for each entry.
  *
  * @param id this member's id, not {@link Raft#NONE}
  * @param electionTicks ticks without a leader after which a follower campaigns, randomized up to twice that (paper
  *     §5.2); above {@code heartbeatTicks}
- * @param heartbeatTicks ticks between heartbeats, from 1
- * @param maxSizePerMsg entry bytes in one APP message; at least one entry is always sent
- * @param maxCommittedSizePerReady bytes of committed entries in one {@link Ready}; at least one entry
+ * @param heartbeatTicks the number of ticks between heartbeats, at least 1
+ * @param maxSizePerMsg the maximum size of the entries in one APP message; a single larger entry is still sent
+ * @param maxCommittedSizePerReady the maximum size of the committed entries in one {@link Ready}; a single larger entry
+ *     is still delivered
  * @param maxUncommittedEntriesSize bytes a leader keeps uncommitted before it drops proposals; one proposal is always
  *     admitted when nothing is uncommitted
- * @param maxInflightMsgs unanswered APP messages for a follower in replicate state
- * @param maxInflightBytes bytes in them; at least one message is always sent
- * @param checkQuorum a leader that does not hear a majority within an election timeout steps down, and members that
- *     hear a leader do not vote
- * @param preVote ask before campaigning (thesis §9.6)
+ * @param maxInflightMsgs the maximum number of unacknowledged APP messages to one follower
+ * @param maxInflightBytes the maximum size of the unacknowledged APP messages to one follower; one message is always
+ *     allowed
+ * @param checkQuorum whether a leader steps down if no majority responds within an election timeout, and members ignore
+ *     vote requests while they are in contact with a leader
+ * @param preVote whether a member checks that it could win before it starts an election (thesis §9.6)
  * @param readOnlyOption how read indexes are confirmed
- * @param disableProposalForwarding drop proposals instead of forwarding them to the leader
- * @param stepDownOnRemoval a leader that is removed, or made a learner, steps down once that is applied
- * @param random draws election timeouts; owned by the {@link Raft}
+ * @param disableProposalForwarding whether a follower drops proposals instead of forwarding them to the leader
+ * @param stepDownOnRemoval whether a leader steps down when it applies its own removal or demotion to a learner
+ * @param random the generator that randomizes election timeouts, which only the {@link Raft} may use afterwards
  */
 public record RaftConfig(
         long id,
@@ -39,7 +42,12 @@ public record RaftConfig(
         boolean stepDownOnRemoval,
         RandomGenerator random) {
 
-    /** Checks ranges. */
+    /**
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if a value is out of range, or lease-based reads are selected without quorum
+     *     checks
+     */
     public RaftConfig {
         require(id != Raft.NONE, "id must not be 0");
         require(heartbeatTicks > 0, "heartbeatTicks must be positive");
@@ -52,7 +60,10 @@ public record RaftConfig(
         require(readOnlyOption != ReadOnlyOption.LEASE_BASED || checkQuorum, "lease-based reads need checkQuorum");
     }
 
-    /** Starts from etcd's server defaults: 10 and 1 ticks, 1 MiB a message, 512 in flight, checkQuorum, no preVote. */
+    /**
+     * Returns a builder with the defaults of etcd's server: an election timeout of 10 ticks, a heartbeat every tick, 1
+     * MiB per message, 512 messages in flight, quorum checks on and pre-vote off.
+     */
     public static Builder builder(long id, RandomGenerator random) {
         return new Builder(id, random);
     }
@@ -155,7 +166,7 @@ public record RaftConfig(
         }
 
         /**
-         * The configuration.
+         * Creates the configuration from the values set so far.
          *
          * @throws IllegalArgumentException if a value is out of range
          */

@@ -3,21 +3,22 @@ package dev.quoin.api.raft;
 import java.util.List;
 
 /**
- * What a member finds on its disk when it starts.
+ * The persisted state from which a member's {@link Raft} is started.
  *
  * @param hardState the last hard state written, {@link HardState#EMPTY} for a new member
- * @param snapshot where the log begins; its configuration is the one in force at {@code applied}
+ * @param snapshot the metadata of the snapshot that precedes the entries, with the configuration in force at
+ *     {@code applied}
  * @param entries the entries after the snapshot, consecutive
  * @param applied the last index applied to the state machine, at or above the snapshot's index; later committed entries
  *     are handed out again
- * @param acknowledged where the log ended when this member last acknowledged entries, if it lost some of them since, else
- *     {@link LogPosition#START}. Until its log reaches this far again it does not campaign, and votes only for members whose
- *     log does: what it helped to commit cannot be voted away
+ * @param acknowledged the former end of the log if this member has lost entries that it had acknowledged, and otherwise
+ *     {@link LogPosition#START}. Until its log reaches this position again, the member does not campaign, and votes
+ *     only for candidates whose logs reach it. This prevents the election of a leader that lacks committed entries
  */
 public record RaftStart(
         HardState hardState, SnapshotMetadata snapshot, List<Entry> entries, long applied, LogPosition acknowledged) {
 
-    /** The start of a member that has lost no acknowledged entry. */
+    /** Creates the starting state of a member that has not lost any acknowledged entry. */
     public RaftStart(HardState hardState, SnapshotMetadata snapshot, List<Entry> entries, long applied) {
         this(hardState, snapshot, entries, applied, LogPosition.START);
     }

@@ -3,32 +3,37 @@ package dev.quoin.api.raft;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The service of the bundle {@code raft}: makes members. Stateless and thread-safe. */
+/**
+ * The service that creates {@link Raft} state machines and encodes configuration changes. It is stateless and
+ * thread-safe.
+ */
 @ProviderType
 public interface Rafts {
 
     /**
-     * Starts a member from what its disk holds, or, with {@link RaftStart#EMPTY}, one that joins a running cluster.
+     * Creates a state machine from a member's persisted state. Pass {@link RaftStart#EMPTY} for a member that joins a
+     * running cluster.
      *
      * @throws IllegalArgumentException if the parts of {@code start} contradict each other
      */
     Raft start(RaftConfig config, RaftStart start, SnapshotSource snapshots);
 
     /**
-     * Bootstraps a cluster: the log begins with one ADD_NODE entry a peer in term 1, committed from the start, as etcd's
-     * initial members have it. The first {@link Ready} holds these entries both to persist and to apply.
+     * Creates the state machine of an initial member of a new cluster. As in etcd, its log starts with one committed
+     * ADD_NODE entry in term 1 for each peer. The first {@link Ready} lists these entries both to be persisted and to
+     * be applied.
      *
-     * @param peers all initial members, in the same order on each
+     * @param peers all initial members, in the same order on every member
      */
     Raft bootstrap(RaftConfig config, List<BootstrapPeer> peers, SnapshotSource snapshots);
 
     /**
-     * Reads the change out of a configuration change entry of either form.
+     * Decodes an entry of type {@link EntryType#CONF_CHANGE} or {@link EntryType#CONF_CHANGE_V2}.
      *
      * @throws IllegalArgumentException if the entry is of another type or its data is malformed
      */
     ConfChange confChange(Entry entry);
 
-    /** The data of the entry that carries a change, in the form that {@link ConfChange#entryType()} tells. */
+    /** Encodes a change as the payload of an entry whose type is {@link ConfChange#entryType()}. */
     byte[] encode(ConfChange change);
 }

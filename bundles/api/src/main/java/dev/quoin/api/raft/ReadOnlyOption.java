@@ -2,8 +2,11 @@ package dev.quoin.api.raft;
 
 /** How a leader confirms a read index (thesis §6.4). */
 public enum ReadOnlyOption {
-    /** By a round of heartbeats answered by a majority. */
+    /** The leader confirms its leadership by a round of heartbeats that a majority answers. */
     SAFE,
-    /** By its lease; needs {@link RaftConfig#checkQuorum()} and clocks that run at about the same speed. */
+    /**
+     * The leader relies on its lease, without contacting other members. This requires {@link RaftConfig#checkQuorum()},
+     * and clocks that run at about the same speed.
+     */
     LEASE_BASED
 }

@@ -4,32 +4,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the owner has to do next. The fields are in the order of the work; what is null or empty needs none.
+ * A batch of work for the owner of a {@link Raft}. A component that is null or empty needs no action.
  *
- * <ol>
- *   <li>send {@link #messages()}: at once, in parallel with the writing;
- *   <li>persist {@link #snapshot()}, {@link #entries()} and {@link #hardState()}, in one write, and sync it if
- *       {@link #mustSync()};
- *   <li>then send {@link #messagesAfterPersist()}, hand {@link #committedEntries()} to the state machine, and call
- *       {@link Raft#advance()}.
- * </ol>
+ * <p>First, send {@link #messages()}, which need not wait for the disk. Second, persist {@link #snapshot()},
+ * {@link #entries()} and {@link #hardState()}, and sync them if {@link #mustSync()} is true. Third, send
+ * {@link #messagesAfterPersist()}, pass {@link #committedEntries()} to the application, and call
+ * {@link Raft#advance()}.
  *
  * @param softState the leader and role if they changed, else null
- * @param hardState to persist together with, or after, {@code entries}; null if unchanged
+ * @param hardState the state to persist with or after {@code entries}, or null if it is unchanged
  * @param readStates read indexes confirmed since the last Ready
- * @param entries to persist BEFORE {@code messagesAfterPersist} are sent. Where the first index is not above the last one
- *     written, the entries from there on are replaced
- * @param snapshot to persist BEFORE {@code messagesAfterPersist} are sent, and to restore the state machine from; null if
- *     none. There are no entries, committed entries or {@code messagesAfterPersist} in the same Ready, and the hard state
- *     commits just its index; persist the snapshot before the hard state
- * @param committedEntries to apply, in order, each exactly once while this member runs. They are durable on a majority;
- *     those that are also in {@code entries} are durable here only once those are persisted. Each configuration change
- *     among them is answered by exactly one {@link Raft#applyConfChange}
- * @param messages may leave at once; a leader's appends go out while it writes (thesis §10.2.1)
- * @param messagesAfterPersist votes, and answers to appends and votes: promises that must survive a crash, so they leave
- *     AFTER everything above is durable
- * @param mustSync whether the write has to be synced: entries, term or vote changed, or a snapshot came. A commit index
- *     alone need not be
+ * @param entries the entries to persist. If the first index is already in the log, they replace the log from that index
+ *     on
+ * @param snapshot a snapshot to persist before the hard state and to restore the application from, or null. A Ready
+ *     with a snapshot has no entries, committed entries or {@code messagesAfterPersist}, and its commit index is the
+ *     snapshot's index
+ * @param committedEntries the entries to apply in order, each delivered once while this member runs. They are durable
+ *     on a majority, but those that are also in {@code entries} are not yet durable on this member. Call
+ *     {@link Raft#applyConfChange} exactly once for each configuration change among them
+ * @param messages the messages that may be sent immediately, so that a leader replicates while it writes (thesis
+ *     §10.2.1)
+ * @param messagesAfterPersist the messages, such as votes and acknowledgements of entries, that may be sent only after
+ *     this batch is durable
+ * @param mustSync whether the write must be synced, because it has entries, a snapshot, or a new term or vote. A new
+ *     commit index alone needs no sync
  */
 public record Ready(
         @Nullable SoftState softState,

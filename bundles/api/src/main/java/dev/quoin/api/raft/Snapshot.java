@@ -3,20 +3,21 @@ package dev.quoin.api.raft;
 import java.util.Arrays;
 
 /**
- * The state machine's state at one index. To Raft the data is opaque; large state may travel beside it.
+ * The application's state at one log index. Raft does not interpret the data, and a large database may be transferred
+ * separately.
  *
- * @param metadata the point in the log
- * @param data the state, shared and never written after construction
+ * @param metadata the log position and the membership at which the snapshot was taken
+ * @param data the serialized state, which is not copied and must not be changed
  */
 @SuppressWarnings("ArrayRecordComponent") // the bytes are handed through, never inspected
 public record Snapshot(SnapshotMetadata metadata, byte[] data) {
 
-    /** The last index covered. */
+    /** Returns the index of the last log entry that the snapshot covers. */
     public long index() {
         return metadata.index();
     }
 
-    /** The term of the entry at {@link #index()}. */
+    /** Returns the term of the entry at {@link #index()}. */
     public long term() {
         return metadata.term();
     }

@@ -1,7 +1,7 @@
 package dev.quoin.api.raft;
 
 /**
- * The point in the log that a snapshot replaces (paper §7).
+ * The last log entry that a snapshot covers, and the membership at that entry (paper §7).
  *
  * @param confState the configuration in force at {@code index}
  * @param index the last index that the snapshot covers, 0 for none

@@ -3,7 +3,7 @@ package dev.quoin.api.raft;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Where a leader finds a snapshot for a follower whose next entry is compacted. */
+/** Supplies the snapshot that a leader sends to a follower whose next entry has been compacted. */
 @ConsumerType
 @FunctionalInterface
 public interface SnapshotSource {
@@ -12,9 +12,9 @@ public interface SnapshotSource {
     SnapshotSource NONE = () -> null;
 
     /**
-     * The latest snapshot, or null when there is none yet; then the follower is asked about later. Called on Raft's
-     * owner thread: must not block, must not throw, must not call back into Raft. Its index should be at or above the
-     * last index given to {@link Raft#compact}.
+     * Returns the latest snapshot, or null if none is available yet, in which case Raft asks again later. The
+     * snapshot's index should be at least the last index passed to {@link Raft#compact}. This method is called on
+     * Raft's owner thread, and must not block, throw or call back into Raft.
      */
     @Nullable
     Snapshot latest();

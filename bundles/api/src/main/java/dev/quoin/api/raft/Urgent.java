@@ -5,14 +5,15 @@ import java.util.List;
 /**
  * The part of the next {@link Ready} that depends on no unwritten state, and so need not wait for the disk.
  *
- * @param messages may leave at once
- * @param readStates read indexes confirmed
+ * @param messages the messages that may be sent immediately
+ * @param readStates the newly confirmed read indexes
  */
 public record Urgent(List<Message> messages, List<ReadState> readStates) {
 
-    /** No messages and no reads. */
+    /** The result that contains neither messages nor read states. */
     public static final Urgent NONE = new Urgent(List.of(), List.of());
 
+    /** Returns whether there are neither messages nor read states. */
     public boolean isEmpty() {
         return messages.isEmpty() && readStates.isEmpty();
     }

@@ -1,19 +1,29 @@
 /**
- * Raft as a pure state machine: messages, proposals and ticks go in, {@link dev.quoin.api.raft.Ready} comes out.
+ * The Raft consensus algorithm as a state machine without I/O. Its inputs are messages, proposals and clock ticks, and
+ * its output is a {@link dev.quoin.api.raft.Ready} that lists the work to do.
  *
- * <p>The bundle {@code raft} provides {@link dev.quoin.api.raft.Rafts}; {@code server} consumes it, does all I/O, and
- * {@code wal}, {@code snapshot} and {@code peer} carry the records of this package to disk and to other members. Nothing
- * here depends on a wire format; field numbers and meanings are those of etcd's {@code raftpb}, so that a codec is a
- * plain translation.
+ * <p>The {@code raft} bundle provides {@link dev.quoin.api.raft.Rafts}. The {@code server} bundle uses it, and performs
+ * the I/O through {@code wal}, {@code snapshot} and {@code peer}. The records of this package have the fields of etcd's
+ * {@code raftpb} messages. Threads may share them, so their arrays and lists must not be changed after construction.
  *
- * <p>Order that must hold for one {@code Ready}: entries, hard state and snapshot are durable before
- * {@link dev.quoin.api.raft.Ready#messagesAfterPersist()} leave this member and before
- * {@link dev.quoin.api.raft.Raft#advance()} is called; {@link dev.quoin.api.raft.Ready#messages()} may leave at once.
- * Threading: one owner thread per {@link dev.quoin.api.raft.Raft}; records may be shared, their arrays and lists are
- * never written after construction.
+ * <p>One thread, the <em>owner</em>, makes all calls to a {@link dev.quoin.api.raft.Raft}. It processes the output in
+ * this order, with its own methods for sending, persisting and applying:
  *
- * <p>"The paper" is Ongaro and Ousterhout, <em>In Search of an Understandable Consensus Algorithm</em>; "the thesis" is
- * Ongaro, <em>Consensus: Bridging Theory and Practice</em>.
+ * <pre>{@code
+ * while (raft.hasReady()) {
+ *     Ready ready = raft.ready();
+ *     send(ready.messages());
+ *     persist(ready.snapshot(), ready.entries(), ready.hardState(), ready.mustSync());
+ *     send(ready.messagesAfterPersist());
+ *     // Calls raft.applyConfChange for each configuration change.
+ *     apply(ready.snapshot(), ready.committedEntries());
+ *     answerOnceApplied(ready.readStates());
+ *     raft.advance();
+ * }
+ * }</pre>
+ *
+ * <p>In this package, "paper" refers to Ongaro and Ousterhout, <em>In Search of an Understandable Consensus
+ * Algorithm</em>, and "thesis" to Ongaro, <em>Consensus: Bridging Theory and Practice</em>.
  */
 @Export
 @Version("1.0.1")

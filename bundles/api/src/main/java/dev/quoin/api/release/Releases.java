@@ -2,10 +2,15 @@ package dev.quoin.api.release;
 
 /** The etcd release that the server and the tools announce at each compatibility level. */
 public final class Releases {
+    /** The version announced at compatibility level 3.3. */
     public static final String V3_3 = "3.3.15";
+    /** The version announced at compatibility level 3.4. */
     public static final String V3_4 = "3.4.23";
+    /** The version announced at compatibility level 3.5. */
     public static final String V3_5 = "3.5.33";
+    /** The version announced at compatibility level 3.6. */
     public static final String V3_6 = "3.6.14";
+    /** The version announced at compatibility level 3.7. */
     public static final String V3_7 = "3.7.1";
 
     private Releases() {}

@@ -7,6 +7,7 @@ public final class DamagedImageException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception with a message that describes the damage. */
     public DamagedImageException(String message) {
         super(message);
     }

@@ -5,15 +5,19 @@ import java.nio.channels.WritableByteChannel;
 import java.util.function.LongConsumer;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A bbolt file that is about to be written, as often as wanted, always the same bytes. */
+/**
+ * A store snapshot that is ready to be written as a bbolt file. While the snapshot is open, the image can be written
+ * any number of times, and yields the same bytes each time.
+ */
 @ProviderType
 public interface DatabaseImage {
 
-    /** Length in bytes, a multiple of the page size. */
+    /** Returns the length of the file in bytes, which is a multiple of the page size. */
     long size();
 
     /**
-     * Writes the file from the first byte to the last: the second pass.
+     * Reads the snapshot and writes the file sequentially. Blocks until all of it is written, and leaves the channel
+     * open.
      *
      * @param progress receives the number of bytes written so far
      */

@@ -5,26 +5,30 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** bbolt files: the form in which whole databases travel. Any thread. */
+/**
+ * The service that reads and writes bbolt files, the format of backups and of the databases that etcd members exchange.
+ * Any thread may call its methods, which block on disk I/O.
+ */
 @ProviderType
 public interface DatabaseImages {
 
     /**
-     * Lays a bbolt file out over a pinned snapshot: the first of two passes. Memory does not grow with the data. The
-     * snapshot stays the caller's to close, after the last use of the image.
+     * Scans a snapshot to compute the layout of its bbolt file, which {@link DatabaseImage#writeTo} then writes. The
+     * data is not held in memory. The caller closes the snapshot after the last use of the image.
      */
     DatabaseImage prepare(BackendSnapshot snapshot) throws IOException;
 
     /**
-     * Opens a bbolt file for reading; the snapshot closes the file. A digest at its end is left alone.
+     * Opens a bbolt file for reading, without verifying a digest at its end. The caller closes the result, which closes
+     * the file.
      *
-     * @throws DamagedImageException where the file is truncated or damaged, with the reason
+     * @throws DamagedImageException if the file is truncated or damaged
      */
     StoredImage read(Path file) throws IOException;
 
     /**
-     * As {@link #read}, after it has checked the digest of a file that has one. Not for etcd's own {@code db}: etcd changes
-     * that file and leaves a digest behind it as it is.
+     * Verifies the file's digest, if it has one, and then opens the file like {@link #read}. Do not use this for the
+     * {@code db} file in etcd's data directory, because etcd modifies that file without updating the digest.
      */
     default StoredImage readVerified(Path file) throws IOException {
         verifyDigest(file);
@@ -32,10 +36,10 @@ public interface DatabaseImages {
     }
 
     /**
-     * Checks the SHA-256 that {@code snapshot save} puts behind the database; reads the whole file.
+     * Reads the whole file to verify the SHA-256 digest that {@code snapshot save} appends to a database.
      *
-     * @return false where the length shows that the file carries none
-     * @throws DamagedImageException where the file is not what the digest was made of
+     * @return true if the digest matches, or false if the file's length shows that it has no digest
+     * @throws DamagedImageException if the digest does not match
      */
     boolean verifyDigest(Path file) throws IOException;
 }

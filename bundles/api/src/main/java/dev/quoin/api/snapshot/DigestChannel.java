@@ -7,14 +7,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Writes a bbolt file with its SHA-256 behind it, as {@code snapshot save} does and {@link DatabaseImages#verifyDigest} expects.
- * One thread at a time.
+ * A channel that forwards a bbolt file and appends its SHA-256 digest, as {@code snapshot save} does and
+ * {@link DatabaseImages#verifyDigest} expects. Call {@link #finish()} after the last write, because closing does not
+ * append the digest. It is not thread-safe.
  */
 public final class DigestChannel implements WritableByteChannel {
 
     private final WritableByteChannel target;
     private final MessageDigest digest;
 
+    /** Wraps a channel, which is closed when this channel is closed. */
     public DigestChannel(WritableByteChannel target) {
         this.target = target;
         try {

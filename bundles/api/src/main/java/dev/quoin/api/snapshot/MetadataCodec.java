@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code raftpb.SnapshotMetadata} and its {@code ConfState}, as they are in snapshot files, in the WAL and between peers. Written
- * as etcd 3.4 to 3.6 writes them: with zero scalars, and repeated numbers not packed. Read in any protobuf form.
+ * Encodes and decodes the protobuf messages {@code raftpb.SnapshotMetadata} and {@code raftpb.ConfState}, which occur
+ * in snapshot files, the write-ahead log and peer messages. Like etcd 3.4 to 3.6, the encoder writes fields whose value
+ * is zero, and does not pack repeated numbers. The decoder also accepts omitted and packed fields.
  */
 public final class MetadataCodec {
     private MetadataCodec() {}
 
+    /** Returns the encoded {@code raftpb.SnapshotMetadata} message. */
     public static byte[] encode(SnapshotMetadata metadata) {
         return new FieldWriter()
                 .bytes(1, encode(metadata.confState()))
@@ -23,6 +25,7 @@ public final class MetadataCodec {
                 .toByteArray();
     }
 
+    /** Returns the encoded {@code raftpb.ConfState} message. */
     public static byte[] encode(ConfState state) {
         FieldWriter out = new FieldWriter();
         state.voters().forEach(id -> out.number(1, id));
@@ -32,7 +35,7 @@ public final class MetadataCodec {
         return out.number(5, state.autoLeave() ? 1 : 0).toByteArray();
     }
 
-    /** Skips unknown fields. */
+    /** Decodes a {@code raftpb.SnapshotMetadata} message, and skips unknown fields. */
     public static SnapshotMetadata metadata(FieldReader fields) throws MalformedMessageException {
         ConfState state = ConfState.EMPTY;
         long index = 0;
@@ -49,7 +52,11 @@ public final class MetadataCodec {
         return new SnapshotMetadata(state, index, term);
     }
 
-    /** Refuses unknown fields if {@code strict}, and skips them otherwise. */
+    /**
+     * Decodes a {@code raftpb.ConfState} message.
+     *
+     * @param strict whether an unknown field is an error instead of being skipped
+     */
     public static ConfState confState(FieldReader fields, boolean strict) throws MalformedMessageException {
         List<List<Long>> ids = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         boolean autoLeave = false;

@@ -5,12 +5,12 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A bbolt file that was opened for reading. What it holds is checked as it is read: any method may throw
- * {@link DamagedImageException}. Several threads may read.
+ * A bbolt file that is open for reading. Its content is validated as it is read, so any read may throw
+ * {@link DamagedImageException}. Several threads may read concurrently.
  */
 @ProviderType
 public interface StoredImage extends BackendSnapshot {
 
-    /** Names of top-level buckets that etcd does not know, in order; they are otherwise ignored. */
+    /** Returns the sorted names of the top-level buckets that etcd does not define. Their content is ignored. */
     List<String> unknownBuckets();
 }

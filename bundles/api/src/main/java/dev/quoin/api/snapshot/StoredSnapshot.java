@@ -6,17 +6,17 @@ import dev.quoin.api.raft.SnapshotMetadata;
 /**
  * A snapshot whose data stays in its file.
  *
- * @param metadata the point in the log
+ * @param metadata the log position and the membership at which the snapshot was taken
  * @param data the v2 tree as JSON; readable until the file is purged
  */
 public record StoredSnapshot(SnapshotMetadata metadata, StoredBytes data) {
 
-    /** The last index covered. */
+    /** Returns the index of the last log entry that the snapshot covers. */
     public long index() {
         return metadata.index();
     }
 
-    /** The term of the entry at {@link #index()}. */
+    /** Returns the term of the entry at {@link #index()}. */
     public long term() {
         return metadata.term();
     }

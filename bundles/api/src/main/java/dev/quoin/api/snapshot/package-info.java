@@ -1,8 +1,17 @@
 /**
- * Whole-state files: etcd's {@code .snap} files and bbolt database images.
+ * Reading and writing of etcd's {@code .snap} files and bbolt database files.
  *
- * <p>Consumed by {@code server} and {@code backend}, provided by {@code snapshot}. A bbolt image is
- * the interchange format between every storage backend, etcd's tools and other members.
+ * <p>The {@code snapshot} bundle provides this API. A <em>database image</em> is a whole store in the bbolt format, in
+ * which any storage engine's data can be exchanged with etcd's tools and with other members. This example writes a
+ * backup in the format of {@code etcdctl snapshot save} to a channel:
+ *
+ * <pre>{@code
+ * try (BackendSnapshot snapshot = store.pin()) {
+ *     DigestChannel out = new DigestChannel(channel);
+ *     images.prepare(snapshot).writeTo(out, written -> {});
+ *     out.finish();
+ * }
+ * }</pre>
  */
 @Export
 @Version("1.0.2")

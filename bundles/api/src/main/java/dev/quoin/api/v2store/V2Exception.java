@@ -1,6 +1,6 @@
 package dev.quoin.api.v2store;
 
-/** A v2 request cannot be done; code, cause and index are what etcd's JSON error carries. */
+/** Signals that a v2 operation failed. It carries the fields of etcd's JSON error response. */
 public final class V2Exception extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -9,6 +9,7 @@ public final class V2Exception extends Exception {
     private final String details;
     private final long index;
 
+    /** Creates an exception, without a stack trace, from the fields of the error response. */
     public V2Exception(int code, String message, String details, long index) {
         super(message, null, false, false);
         this.code = code;
@@ -16,17 +17,20 @@ public final class V2Exception extends Exception {
         this.index = index;
     }
 
-    /** etcd's error code, 100 and up. */
+    /** Returns etcd's v2 error code, such as 100 for a key that was not found. */
     public int code() {
         return code;
     }
 
-    /** What etcd's JSON calls {@code cause}; left out there when it is empty. */
+    /**
+     * Returns the {@code cause} field of the error response, such as the affected key. The response omits it if it is
+     * empty.
+     */
     public String details() {
         return details;
     }
 
-    /** Index of the tree when it failed. */
+    /** Returns the index of the tree at the time of the failure. */
     public long index() {
         return index;
     }

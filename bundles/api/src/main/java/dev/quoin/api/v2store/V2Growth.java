@@ -1,13 +1,13 @@
 package dev.quoin.api.v2store;
 
 /**
- * What a write would add to a tree; negative where the tree would shrink.
+ * The amounts by which a write would change the size of a {@link V2Store}. They are negative if the tree would shrink.
  *
- * @param bytes added to {@link V2Store#bytes()}
- * @param heapBytes added to {@link V2Store#heapBytes()}
+ * @param bytes the change in {@link V2Store#bytes()}
+ * @param heapBytes the change in {@link V2Store#heapBytes()}
  */
 public record V2Growth(long bytes, long heapBytes) {
 
-    /** Of a write that adds nothing. */
+    /** The result for a write that does not change the size. */
     public static final V2Growth NONE = new V2Growth(0, 0);
 }

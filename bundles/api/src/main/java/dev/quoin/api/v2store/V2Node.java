@@ -4,14 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as clients see it.
+ * An immutable view of a key or directory in a {@link V2Store}.
  *
- * @param key path, absolute, with the root directory ({@code /1} for users' keys)
- * @param value null for a directory and for what was deleted
- * @param directory whether it is one
- * @param expirationNanos nanoseconds since 1970 UTC, 0 for never
- * @param ttlSeconds seconds that were left when the event was made, rounded up, by the member's own clock; 0 for never
- * @param nodes children that were asked for, without the hidden ones
+ * @param key the absolute path, including the root directory ({@code /1} for users' keys)
+ * @param value the value, or null for a directory or a deleted node
+ * @param directory whether the node is a directory
+ * @param expirationNanos the expiration time in nanoseconds since 1970 UTC, or 0 if the node never expires
+ * @param ttlSeconds the seconds left by this member's clock when the view was created, rounded up, or 0 if the node
+ *     never expires
+ * @param nodes the children, if the operation lists them, except hidden ones
+ * @param createdIndex the index of the tree at which the node was created
+ * @param modifiedIndex the index of the tree at which the node was last changed
  */
 public record V2Node(
         String key,
@@ -23,7 +26,7 @@ public record V2Node(
         long createdIndex,
         long modifiedIndex) {
 
-    /** Copies the list. */
+    /** Creates a node with an immutable copy of the list of children. */
     public V2Node {
         nodes = List.copyOf(nodes);
     }

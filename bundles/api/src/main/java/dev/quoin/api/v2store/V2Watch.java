@@ -6,6 +6,6 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface V2Watch {
 
-    /** Removes the watch; does nothing if it has ended. Any thread. */
+    /** Cancels the watch, or does nothing if it has already ended. Any thread may call this method. */
     void cancel();
 }

@@ -2,16 +2,22 @@ package dev.quoin.api.v2store;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Receives the events of one watch, one call at a time. Called while the tree is locked: must not block. */
+/**
+ * Receives the events of one watch, one call at a time. The methods are called while the tree is locked, so they must
+ * not block.
+ */
 @ConsumerType
 public interface V2Watcher {
 
-    /** The watch is registered at this index of the tree. Called once, before any event. */
+    /** Reports the index of the tree at which the watch was registered. It is called once, before any event. */
     void started(long index);
 
-    /** A change that the watch covers. All watchers of one change get the same object. */
+    /** Receives a change that matches the watch. All watchers of a change receive the same object. */
     void changed(V2Event event);
 
-    /** No more events follow: the one awaited event was delivered, or the tree is no longer in use. */
+    /**
+     * Reports that no more events will follow, because a one-time watch has received its event or the tree is no longer
+     * in use.
+     */
     void ended();
 }

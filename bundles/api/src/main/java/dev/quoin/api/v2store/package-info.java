@@ -1,8 +1,15 @@
 /**
- * etcd's v2 tree as replicated state.
+ * etcd's v2 store, which is a replicated tree of directories and keys in memory.
  *
- * <p>Provided by {@code v2store}, consumed by {@code server} (membership and the cluster version live
- * in it) and by {@code v2}. One thread, the apply thread, writes.
+ * <p>The {@code v2store} bundle provides this API. The {@code v2} bundle uses it for the v2 HTTP API, and
+ * {@code server} also keeps the membership and the cluster version in the tree. Only the apply thread, which applies
+ * committed Raft entries, may write to a member's tree.
+ *
+ * <pre>{@code
+ * V2Store tree = stores.create();
+ * tree.set("/1/greeting", false, "hello", 0, false);
+ * String value = tree.get("/1/greeting", false, false).node().value();
+ * }</pre>
  */
 @Export
 @Version("1.0.2")

@@ -5,11 +5,12 @@ import dev.quoin.api.raft.HardState;
 import java.util.List;
 
 /**
- * What an opened log held.
+ * The data that was read from a write-ahead log when it was opened.
  *
  * @param metadata the log's metadata record, equal in all its segments
- * @param hardState the newest hard state, or the empty one
- * @param entries the entries after the mark that the log was opened from, in index order, overwritten tails resolved
+ * @param hardState the newest hard state, or {@link HardState#EMPTY} if none was saved
+ * @param entries the entries after the mark that the log was opened from, in index order, without those that later
+ *     writes replaced
  */
 @SuppressWarnings("ArrayRecordComponent") // the metadata is opaque and handed through
 public record LogContent(byte[] metadata, HardState hardState, List<Entry> entries) {}

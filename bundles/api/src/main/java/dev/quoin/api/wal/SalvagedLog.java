@@ -6,22 +6,23 @@ import dev.quoin.api.raft.LogPosition;
 import java.util.List;
 
 /**
- * What a damaged log still holds after a mark. Each record behind the damage is vouched for by the running checksum, which
- * picks up there.
+ * The data that can still be read from a damaged log after a snapshot mark. Records after the damage are verified by
+ * the log's rolling checksum, which resumes there.
  *
  * @param metadata the log's metadata record
  * @param hardState the newest hard state; it was written after the damage, so term and vote are known
- * @param entries the entries after the mark that were read, in index order; among those below {@code wholeFrom} some are
- *     missing, and some may have been replaced by ones that are lost
- * @param wholeFrom the first index from which on the log is known whole: the lost entries are all below it
- * @param certainTo the index up to which what was read cannot have been replaced by what is lost: it was committed before
- * @param end where the log ended; where no entry follows the damage, an upper bound of that
+ * @param entries the readable entries after the mark, in index order. Below {@code wholeFrom}, entries may be missing,
+ *     or may have been superseded by entries that are lost
+ * @param wholeFrom the index from which the log is known to be complete; all lost entries are below it
+ * @param certainTo the index up to which no lost entry can have superseded a readable one, because it was committed
+ *     before the damaged records were written
+ * @param end the position of the log's last entry, or an upper bound for it if no entry follows the damage
  */
 @SuppressWarnings("ArrayRecordComponent") // the metadata is opaque and handed through
 public record SalvagedLog(
         byte[] metadata, HardState hardState, List<Entry> entries, long wholeFrom, long certainTo, LogPosition end) {
 
-    /** Copies the list. */
+    /** Creates a result with an immutable copy of the entries. */
     public SalvagedLog {
         entries = List.copyOf(entries);
     }

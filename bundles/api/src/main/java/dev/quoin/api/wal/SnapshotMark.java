@@ -5,27 +5,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log's record that a snapshot was taken.
+ * A record in the write-ahead log which states that a snapshot was taken.
  *
  * @param index index of the last entry that the snapshot covers
  * @param term term of that entry
- * @param confState configuration at that entry; etcd writes it from 3.5 on, null before
+ * @param confState the membership at that entry, or null if the record has none, as in logs written by etcd before 3.5
  */
 public record SnapshotMark(long index, long term, @Nullable ConfState confState) {
 
     /** The mark at the head of every new log. */
     public static final SnapshotMark NONE = new SnapshotMark(0, 0, null);
 
-    /** The term of the entries that found a cluster; no leader is ever elected in it. */
+    /** The term of the entries that bootstrap a cluster. No leader is ever elected in it. */
     private static final long BOOTSTRAP_TERM = 1;
 
     /**
-     * Whether the entries of a log are enough to build the member's state from nothing.
+     * Returns whether the member's state can be rebuilt from the log's entries alone.
      *
-     * <p>To reach back to the first entry is not enough. etcd's {@code snapshot restore} begins a new log with the initial
-     * entries and a snapshot of them; all keys are in the database beside it, and in no entry.
+     * <p>The log must reach back to the first entry, and must not have been created by {@code snapshot restore}. That
+     * command starts a new log with only the bootstrap entries and a snapshot of them, so the restored keys are in the
+     * database but in no entry.
      *
-     * @param marks all that the log has, as {@link WriteAheadLogs#marks} returns them
+     * @param marks all marks of the log, as returned by {@link WriteAheadLogs#marks}
      */
     public static boolean wholeHistory(List<SnapshotMark> marks) {
         return marks.stream().anyMatch(mark -> mark.index == 0)

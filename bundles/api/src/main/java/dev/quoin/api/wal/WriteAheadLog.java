@@ -7,45 +7,54 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One open log. One owner thread. After an exception from any writing method it is unknown what is durable, and the log
- * must not be used again.
+ * An open write-ahead log. One thread owns it, and its writes block on disk I/O. After a write has thrown an exception,
+ * it is unknown which records are durable, and the log may only be closed.
  */
 @ProviderType
 public interface WriteAheadLog extends AutoCloseable {
 
-    /** What the log held when it was opened; may be called once, as the entries are not kept. */
+    /**
+     * Returns the data that was read when the log was opened, and drops the log's own reference to it.
+     *
+     * @throws IllegalStateException if the content has already been taken
+     */
     LogContent takeContent();
 
     /**
-     * Appends entries, then the hard state where it is not empty, and makes them durable if there are entries or the
-     * term or vote changed (etcd's rule). An entry whose index is not above the last one replaces the tail from there.
-     * Cuts to a new segment when the current one is full.
+     * Appends the entries, followed by the hard state unless it is empty. As in etcd, the log is synced if there are
+     * entries, or if the term or vote has changed. An entry whose index is already in the log replaces that entry and
+     * all later ones. A new segment file is started when the current one is full.
      */
     void save(HardState hardState, List<Entry> entries) throws IOException;
 
     /** Makes everything appended so far durable. */
     void sync() throws IOException;
 
-    /** Appends a snapshot mark and makes it durable. The snapshot's file must be durable before. */
+    /** Appends a snapshot mark and syncs the log. The snapshot's file must already be durable. */
     void saveMark(SnapshotMark mark) throws IOException;
 
-    /** Says that entries up to {@code index} will not be read again from this log. */
+    /**
+     * Declares that the entries up to {@code index} are no longer needed, so that {@link #purge} may delete their
+     * segment files.
+     */
     void release(long index) throws IOException;
 
     /**
-     * Deletes the oldest segments that hold released entries only, as long as more than {@code keep} remain; 0 keeps all. One
-     * thread at a time, also while another one writes.
+     * Deletes the oldest segment files that contain only released entries. One thread at a time may call this, even
+     * while the owner is writing.
      *
+     * @param keep the minimum number of segments to keep, or 0 to keep all
      * @return number of deleted segments
      */
     int purge(int keep) throws IOException;
 
-    /** Bytes appended since the log was opened. */
+    /** Returns the number of bytes appended since the log was opened. */
     long bytesWritten();
 
     /**
-     * Like {@link #close}, but keeps the files open and locked for the next open of this directory in this framework,
-     * which then need not read them. If that is not possible, they are closed.
+     * Releases the log but keeps its files open and locked, so that the next {@link WriteAheadLogs#open} of this
+     * directory in the same OSGi framework need not read them. If that is not possible, the log is closed. The caller
+     * must not use it afterwards.
      *
      * @param newest the newest entries that were saved, in index order; they should reach back to the newest mark
      */
@@ -53,6 +62,7 @@ public interface WriteAheadLog extends AutoCloseable {
         close();
     }
 
+    /** Closes the log's files and releases their locks. */
     @Override
     void close() throws IOException;
 }

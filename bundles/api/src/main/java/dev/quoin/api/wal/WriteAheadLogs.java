@@ -7,25 +7,28 @@ import java.util.List;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Creates and opens write-ahead logs. Any thread. */
+/**
+ * The service that creates, opens and repairs write-ahead logs. Any thread may call its methods, which block on disk
+ * I/O. The caller closes each log that it creates or opens.
+ */
 @ProviderType
 public interface WriteAheadLogs {
 
-    /** Whether the directory holds a log. */
+    /** Returns whether the directory holds a log. */
     boolean exists(Path directory) throws IOException;
 
     /**
-     * To be called before anything else in a member's directory is changed.
+     * Checks that the log is not in use. Call this before changing anything in a member's data directory.
      *
      * @throws WalException if another process, or another member in this one, has the log open
      */
     default void checkUnused(Path directory) throws IOException {}
 
     /**
-     * Marks a log as in use without opening it, while the rest of a member's directory is changed. Close the result before
-     * {@link #open}.
+     * Locks a log without reading it, so that the rest of the member's data directory can be changed safely. Close the
+     * result before calling {@link #open}.
      *
-     * @throws WalException as {@link #checkUnused}
+     * @throws WalException if another process, or another member in this one, has the log open
      */
     default Closeable lock(Path directory) throws IOException {
         checkUnused(directory);
@@ -33,59 +36,64 @@ public interface WriteAheadLogs {
     }
 
     /**
-     * Makes a new log in a directory that holds none, built under a temporary name and renamed, so that a crash leaves a
-     * whole log or none.
+     * Creates and opens a log in a directory that has none. The log is built under a temporary name and then renamed,
+     * so a crash leaves either a complete log or none.
      *
      * @param metadata the bytes of etcd's {@code Metadata} message
      */
     WriteAheadLog create(Path directory, byte[] metadata) throws IOException;
 
     /**
-     * Opens a log for reading from a mark and then for appending. A torn last record is cut off, the file kept as
-     * {@code .broken}; anything else that is wrong is refused.
+     * Reads a log from a snapshot mark onwards, and opens it for appending. A partly written last record is truncated,
+     * and the original file is kept with the suffix {@code .broken}. Any other damage causes an exception.
      *
-     * @throws DamagedLogException where records that were durable cannot be read
-     * @throws WalException where the log is in use by another process or does not hold the mark
+     * @throws DamagedLogException if records that were durable cannot be read
+     * @throws WalException if the log is in use by another process or does not hold the mark
      */
     WriteAheadLog open(Path directory, SnapshotMark from) throws IOException;
 
     /**
-     * The snapshot marks in the log whose index is not above the last committed index, oldest first. A {@code .snap}
-     * file without a mark here must not be used. Reads around damage where {@link #salvage} could.
+     * Returns the log's snapshot marks up to its commit index, oldest first. A {@code .snap} file that matches none of
+     * them must not be used. Damaged records are skipped under the same conditions as in {@link #salvage}.
      */
     List<SnapshotMark> marks(Path directory) throws IOException;
 
-    /** The newest of the {@link #marks}; reads the log from its end, and no more of it than that takes. */
+    /**
+     * Returns the newest of the {@link #marks}, if there is one. The log is searched from its end, and only as far as
+     * necessary.
+     */
     Optional<SnapshotMark> newestMark(Path directory) throws IOException;
 
     /**
-     * Reads around the damage in a log. A damaged record is passed over only if its length is sane and the stored running
-     * checksum picks up behind it; a hard state must follow. Changes nothing.
+     * Reads the intact records of a damaged log, without changing its files. A damaged record is skipped only if its
+     * length is plausible, the rolling checksum resumes after it, and a hard state follows later in the log.
      *
-     * @throws WalException where that cannot be done soundly; the message says why
+     * @throws WalException if the damage cannot be skipped safely; the message says why
      */
     default SalvagedLog salvage(Path directory, SnapshotMark from) throws IOException {
         throw new WalException(directory + ": this log cannot be read around damage");
     }
 
     /**
-     * Drops what a damaged log holds up to a snapshot that is durable: a new segment with the snapshot's mark, the entries
-     * after it and the hard state follows the old ones, which are kept as {@code .broken}. May be interrupted at any point.
+     * Repairs a damaged log by discarding everything up to a durable snapshot. It writes a new segment with the
+     * snapshot's mark, the later entries and the hard state, and keeps the old segments with the suffix
+     * {@code .broken}. The repair tolerates a crash at any point.
      *
-     * @param from where {@link #salvage} read from
-     * @param snapshot at or above all entries that are lost, and not above the last
-     * @throws WalException where the log cannot be salvaged, or an entry after the snapshot is lost
+     * @param from the mark that was passed to {@link #salvage}
+     * @param snapshot the mark of a snapshot that covers all lost entries, and is not beyond the log's last entry
+     * @throws WalException if the log cannot be salvaged, or an entry after the snapshot is lost
      */
     default void beginAnew(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
         throw new WalException(directory + ": this log cannot be begun again");
     }
 
     /**
-     * As {@link #beginAnew}, where entries after the snapshot are lost: none of them is taken along, and the commit index is
-     * the snapshot's. The term and the vote are kept.
+     * Repairs a log like {@link #beginAnew}, for the case that entries after the snapshot are lost. All entries after
+     * the snapshot are discarded, and the commit index is reset to the snapshot's index. The term and the vote are
+     * kept.
      *
-     * @param snapshot not above the last entry
-     * @throws WalException where the log cannot be salvaged
+     * @param snapshot the mark of a snapshot that is not beyond the log's last entry
+     * @throws WalException if the log cannot be salvaged
      */
     default void beginBehind(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
         throw new WalException(directory + ": this log cannot be begun again");

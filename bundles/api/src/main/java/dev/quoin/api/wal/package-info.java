@@ -1,9 +1,16 @@
 /**
- * The write-ahead log in etcd's format.
+ * The write-ahead log (WAL), which stores Raft's entries and hard state in etcd's format.
  *
- * <p>Consumers ({@code server}) open a log, read what it holds and append to it; the provider is
- * {@code wal}. Order that must hold: an entry is durable before any message that acknowledges it
- * leaves this member. Threading: one owner thread for each open log.
+ * <p>The {@code wal} bundle provides this API, and {@code server} uses it. An entry must be durable before the member
+ * sends any message that acknowledges it. Each open log is owned by one thread, which uses it like this:
+ *
+ * <pre>{@code
+ * try (WriteAheadLog log = logs.open(directory, mark)) {
+ *     LogContent recovered = log.takeContent();
+ *     // Start Raft from the recovered content. Then, for each batch:
+ *     log.save(hardState, entries);
+ * }
+ * }</pre>
  */
 @Export
 @Version("1.0.1")
