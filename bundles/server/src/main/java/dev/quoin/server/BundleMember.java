@@ -36,29 +36,29 @@ final class BundleMember implements Member, AutoCloseable {
         this.supervisor = supervisor;
         this.filters = filters;
         this.warningUnaryMillis = warningUnaryMillis;
-        this.scope = new Scope(supervisor.status, bundle);
+        this.scope = new Scope(supervisor.status(), bundle);
         this.requests = new Dispatcher(scope);
         this.watches = new ScopedWatches(scope);
     }
 
     @Override
     public boolean serving() {
-        return supervisor.status.serving() != null;
+        return supervisor.status().serving() != null;
     }
 
     @Override
     public String waitingFor() {
-        return supervisor.status.waitingFor();
+        return supervisor.status().waitingFor();
     }
 
     @Override
     public ResponseHeader header() {
-        return supervisor.status.header();
+        return supervisor.status().header();
     }
 
     @Override
     public boolean hasLeader() {
-        EtcdServer server = supervisor.status.running();
+        EtcdServer server = supervisor.status().running();
         return server != null && server.loop().leader() != 0;
     }
 
@@ -94,24 +94,26 @@ final class BundleMember implements Member, AutoCloseable {
 
     @Override
     public String user(Caller caller) {
-        EtcdServer server = supervisor.status.running();
-        return server == null ? "" : server.requests.auth.user(caller);
+        EtcdServer server = supervisor.status().running();
+        return server == null ? "" : server.services().auth().service().user(caller);
     }
 
     @Override
     public long loginMillisLeft(Caller caller) {
         // Without a server, all streams have ended.
-        EtcdServer server = supervisor.status.running();
-        return server == null ? Long.MAX_VALUE : server.requests.auth.loginMillisLeft(caller);
+        EtcdServer server = supervisor.status().running();
+        return server == null
+                ? Long.MAX_VALUE
+                : server.services().auth().service().loginMillisLeft(caller);
     }
 
     @Override
     public boolean filterSettingsReserved() throws MemberException {
-        EtcdServer server = supervisor.status.running();
+        EtcdServer server = supervisor.status().running();
         if (server == null || !server.ready()) {
             throw new MemberException(EtcdError.STOPPED);
         }
-        return server.requests.auth.filterSettingsReserved();
+        return server.services().auth().service().filterSettingsReserved();
     }
 
     @Override
@@ -126,12 +128,12 @@ final class BundleMember implements Member, AutoCloseable {
 
     @Override
     public CompatibilityLevel level() {
-        return supervisor.status.release().level();
+        return supervisor.status().release().level();
     }
 
     @Override
     public String announcedVersion() {
-        return supervisor.status.release().version().toString();
+        return supervisor.status().release().version().toString();
     }
 
     @Override

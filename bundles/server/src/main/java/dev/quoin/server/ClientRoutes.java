@@ -131,11 +131,11 @@ public final class ClientRoutes implements HttpHandler {
 
     private static DebugVarsHandler.RaftStatus raftStatus(EtcdServer server) {
         return new DebugVarsHandler.RaftStatus(
-                server.headers.memberId(),
+                server.headers().memberId(),
                 server.loop().term(),
                 server.loop().leader(),
                 server.loop().committed(),
-                server.state.applied().get());
+                server.state().applied().get());
     }
 
     private String waitingFor() {

@@ -12,10 +12,8 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.raft.ApplyLoop;
 import dev.quoin.server.raft.DiskStall;
-import dev.quoin.server.raft.HeartbeatMonitor;
 import dev.quoin.server.raft.LogWriter;
 import dev.quoin.server.raft.RaftLoop;
-import dev.quoin.server.raft.Transport;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.SnapshotTaker;
 import java.io.IOException;
@@ -45,7 +43,9 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
         DiskStall stall = new DiskStall(dependencies.clock(), settings.stallMillis());
         LogWriter log = new LogWriter(
                 booted.log(),
-                snapshot -> dependencies.snapshots().save(directory, snapshot.metadata(), peers.trees.of(snapshot)),
+                snapshot -> dependencies
+                        .snapshots()
+                        .save(directory, snapshot.metadata(), peers.trees().of(snapshot)),
                 stall,
                 snapshotSettings.markWithConfState(),
                 dependencies.executors());
@@ -60,20 +60,18 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
                 booted.snapshot(),
                 booted.entries().stream().mapToLong(Entry::size).sum(),
                 booted.hardState().commit(),
-                peers.sender::keepsLog,
+                peers.sender()::keepsLog,
                 failed);
         AtomicBoolean fenced = new AtomicBoolean();
         SnapshotSource offered = () -> fenced.get() ? null : snapshots.latest();
         Raft raft =
                 raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, offered);
-        Transport transport = new HeartbeatMonitor(
-                peers.peers, dependencies.clock(), settings.options().raft().heartbeatMillis(), dependencies.meters());
         RaftLoop loop = new RaftLoop(
                 raft,
                 settings.loop(booted.memberId()),
                 log,
                 new ApplyLoop(dependencies.executors()),
-                transport,
+                peers.raftTransport(),
                 dependencies.executors());
         state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall, fenced);

@@ -1,17 +1,15 @@
 package dev.quoin.server;
 
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
@@ -25,6 +23,7 @@ import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.StateChecks;
+import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -37,6 +36,8 @@ import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.TickAdvance;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
@@ -54,26 +55,25 @@ final class EtcdServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
     private static final long LOOK_MILLIS = 1_000;
+    private static final long PURGE_MILLIS = 30_000;
 
-    final CompatibilityLevel level;
-    final Headers headers;
-    final ReplicatedState state;
-    final Consensus consensus;
-    final PeerPath peers;
-    final RequestPath requests;
-    final Integrity integrity;
+    private final CompatibilityLevel level;
+    private final Headers headers;
+    private final ReplicatedState state;
+    private final Consensus consensus;
+    private final PeerPath peers;
+    private final Services services;
+    private final Integrity integrity;
 
     private final MemberOptions options;
     private final MemberEvents events;
     private final EntryApplier applier;
-    final BackgroundTasks background;
     private final Disk disk;
     private final MemberEvents.Observer observer;
     private final Quota quota;
     private final ClusterMeters clusterMeters;
     private final ActiveBackend backend;
-    private final Clock clock;
-    final LogRefill refill;
+    private final LogRefill refill;
     private volatile boolean closed;
 
     /**
@@ -141,35 +141,42 @@ final class EtcdServer implements AutoCloseable {
         this.observer = observer;
         level = release.level();
         backend = dependencies.backend();
-        clock = dependencies.clock();
+
         LevelSettings settings = new LevelSettings(options, level);
         state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options, checks);
         state.identify(release, booted.remote());
         peers = new PeerPath(settings, dependencies, booted, state, checkpoints, this::removedFromCluster);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus, observer::fatal);
+
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
         quota = state.quota(options.storage().quotaBytes(), dependencies.meters());
         SlowRequests slow = new SlowRequests(
                 dependencies.clock(), dependencies.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
-        PeerAccess access = peers.access();
-        requests = new RequestPath(options, level, dependencies, state, loop(), headers, txns, quota, slow, access);
+        MemberContext context = state.context(options, level, dependencies, headers, quota, loop(), peers);
+        services = new Services(context, state, txns, slow, peers.traffic());
+
+        RequestPipeline pipeline = services.pipeline();
         Integrity.State checked = new Integrity.State(
                 state::store, state::keyValues, state.membership(), state.hashes(), booted.stateFile());
         Integrity.Paths paths = new Integrity.Paths(
-                loop(), requests.proposals, requests.reads, requests.workers, access.requests(), requests.conditions);
+                loop(),
+                pipeline.proposals(),
+                pipeline.reads(),
+                pipeline.workers(),
+                peers.requests(),
+                pipeline.conditions());
         integrity = new Integrity(options, level, dependencies, checked, headers, paths, this::fence);
-        events = new MemberEvents(
-                observer, options, headers, state, consensus, requests, access.requests(), dependencies.meters());
-        applier = applier(dependencies, booted, txns, slow, access.transport());
+        events = new MemberEvents(observer, headers, state, consensus, services, dependencies.meters());
+        applier = applier(dependencies, booted, txns, slow);
         disk = dependencies.disk();
         integrity.resumeFence();
-        requests.noSpace.keepIn(booted.stateFile(), requests.workers);
+        pipeline.noSpace().keepIn(booted.stateFile(), pipeline.workers());
         refill = new LogRefill(
-                booted.stateFile(), booted.acknowledged(), loop(), requests.workers, dependencies.meters());
-        background = new BackgroundTasks(options, dependencies, state, consensus, requests);
+                booted.stateFile(), booted.acknowledged(), loop(), pipeline.workers(), dependencies.meters());
+
         new MemberMeters(dependencies.meters()).register(this, quota);
         new MemberMeters(dependencies.meters()).register(options.cluster().gates(), level);
         clusterMeters = new ClusterMeters(dependencies.meters(), state.membership(), booted.memberId());
@@ -191,25 +198,27 @@ final class EtcdServer implements AutoCloseable {
     void start() {
         state.membership().versions().logCapabilities();
         peers.open();
-        consensus.loop().start(requests.applyTimes.recording(applier, clock), events);
+        consensus.loop().start(services.maintenance().recordApplyTimes(applier), events);
         consensus.campaignIfAlone();
+        Timer timer = services.pipeline().timer();
         if (options.raft().initialElectionTickAdvance()) {
             int ticks = options.raft().electionTicks();
-            requests.ticker.now(new TickAdvance(peers.peers::active, loop(), requests.ticker, ticks));
+            timer.now(new TickAdvance(peers::active, loop(), timer, ticks));
         }
-        background.start(events, integrity, quota.heapLimit());
-        if (options.cluster().downgradeCheckMillis() > 0) {
-            requests.ticker.every(options.cluster().downgradeCheckMillis(), events::monitorDowngrade);
-        }
-        requests.ticker.every(LOOK_MILLIS, this::lookForDatabase);
-        requests.ticker.every(LOOK_MILLIS, clusterMeters);
-        requests.ticker.every(LogRefill.INTERVAL_MILLIS, refill);
+        services.pipeline().scheduleEssential("raft ticks", options.raft().heartbeatMillis(), loop()::tick);
+        services.start(events::ready);
+        timer.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
+        integrity.start(timer);
+        timer.every(LOOK_MILLIS, this::stopIfStoreFailed);
+        timer.every(LOOK_MILLIS, this::lookForDatabase);
+        timer.every(LOOK_MILLIS, clusterMeters);
+        timer.every(LogRefill.INTERVAL_MILLIS, refill);
     }
 
     /** Takes the settings that may change while the member runs; any thread, before {@link #close()}. */
     void adjust(MemberOptions changed) {
         quota.configure(changed.storage().quotaBytes());
-        background.compact(changed.compaction());
+        services.kv().scheduleCompaction(changed.compaction());
     }
 
     /**
@@ -218,7 +227,7 @@ final class EtcdServer implements AutoCloseable {
      * @param done run when the transfer has succeeded or failed; any thread
      */
     void transferLeadership(Runnable done) {
-        requests.transfers.away(done);
+        services.cluster().transfers().away(done);
     }
 
     /**
@@ -268,6 +277,38 @@ final class EtcdServer implements AutoCloseable {
         return headers.at(state.keyValues().revision());
     }
 
+    CompatibilityLevel level() {
+        return level;
+    }
+
+    Headers headers() {
+        return headers;
+    }
+
+    ReplicatedState state() {
+        return state;
+    }
+
+    Consensus consensus() {
+        return consensus;
+    }
+
+    PeerPath peers() {
+        return peers;
+    }
+
+    Services services() {
+        return services;
+    }
+
+    Integrity integrity() {
+        return integrity;
+    }
+
+    LogRefill refill() {
+        return refill;
+    }
+
     RaftLoop loop() {
         return consensus.loop();
     }
@@ -283,15 +324,13 @@ final class EtcdServer implements AutoCloseable {
      */
     void close(@Nullable KeptIndex next, boolean leavesOpen) {
         closed = true;
-        requests.refuse();
-        background.close();
-        requests.stop();
+        services.stop();
         peers.disconnect();
         if (next != null) {
             loop().betweenApplies(() -> next.keep(state.store(), state.keyValues()));
         }
         boolean rests = consensus.closeExecutors(leavesOpen);
-        requests.close();
+        services.close();
         consensus.snapshots().close();
         peers.close();
         if (leavesOpen && rests) {
@@ -308,17 +347,24 @@ final class EtcdServer implements AutoCloseable {
         }
     }
 
+    /** The next write would stop the member too, but an idle member would stay ready until then. */
+    private void stopIfStoreFailed() {
+        BackendException failure = state.store().failure();
+        if (failure != null) {
+            events.fatal("the storage engine has failed", failure);
+        }
+    }
+
     private void fence() {
         consensus.fence();
-        requests.fence();
+        services.fence();
     }
 
     private void removedFromCluster(long reportedBy) {
         events.removed();
     }
 
-    private EntryApplier applier(
-            MemberDependencies dependencies, Booted booted, TxnApplier txns, SlowRequests slow, PeerTransport transport)
+    private EntryApplier applier(MemberDependencies dependencies, Booted booted, TxnApplier txns, SlowRequests slow)
             throws IOException {
         RequestApplier requestApplier = new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns);
         requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
@@ -332,7 +378,7 @@ final class EtcdServer implements AutoCloseable {
                 booted.snapshot().confState(),
                 booted.earlierReleaseUntil(),
                 new EntryApplier.PeerSide(
-                        booted.memberId(), transport, options.cluster().maxLearners()),
+                        booted.memberId(), peers.transport(), options.cluster().maxLearners()),
                 snapshot -> {
                     peers.restore(snapshot, consensus.snapshots(), consensus.loop());
                     integrity.storeReplaced();
@@ -342,7 +388,7 @@ final class EtcdServer implements AutoCloseable {
                 dependencies.rafts(),
                 loop()::applyConfChange,
                 requestApplier,
-                requests.proposals,
+                services.pipeline().proposals(),
                 events,
                 slow);
     }

@@ -67,7 +67,7 @@ public final class MemberComponent {
 
     /** For this bundle's HTTP handlers. */
     MemberStatus status() {
-        return supervisor.status;
+        return supervisor.status();
     }
 
     List<FilterState> filters() {

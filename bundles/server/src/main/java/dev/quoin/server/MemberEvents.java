@@ -2,22 +2,16 @@ package dev.quoin.server;
 
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.MemberIds;
-import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.raft.RaftListener;
-import dev.quoin.server.service.cluster.ClusterVersions;
-import dev.quoin.server.service.cluster.MemberPublisher;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +27,10 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private static final long REMOVED_STOPS_AFTER_MILLIS = 1_000;
 
     private final Observer observer;
-    private final MemberPublisher publication;
-    private final ClusterVersions versions;
     private final Headers headers;
     private final ReplicatedState state;
     private final Consensus consensus;
-    private final RequestPath requests;
-    private final long electionMillis;
+    private final Services services;
     private final Counter leaderChanges;
     private final ElectionLog elections;
     private final AtomicBoolean removed = new AtomicBoolean();
@@ -77,29 +68,17 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     MemberEvents(
             Observer observer,
-            MemberOptions options,
             Headers headers,
             ReplicatedState state,
             Consensus consensus,
-            RequestPath requests,
-            PeerRequests peers,
+            Services services,
             Meters meters) {
         this.observer = observer;
-        this.publication =
-                new MemberPublisher(options, headers, state.membership(), requests.proposals, requests.entries);
         this.headers = headers;
         this.elections = new ElectionLog(headers.memberId(), LOG::info);
         this.state = state;
         this.consensus = consensus;
-        this.requests = requests;
-        this.electionMillis = options.raft().electionMillis();
-        this.versions = new ClusterVersions(
-                headers.memberId(),
-                state.membership(),
-                new MemberVersions(peers, headers.clusterId(), Duration.ofMillis(options.requestTimeoutMillis())),
-                consensus.loop(),
-                publication,
-                version -> state.checks().allowsClusterVersion(version, state.tree()));
+        this.services = services;
         this.leaderChanges =
                 meters.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     }
@@ -110,27 +89,26 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         elections.changed(soft, term);
         boolean another = soft.leader() != 0 && soft.leader() != leader;
         leader = soft.leader();
-        requests.traffic.leader(leader);
+        services.v2().recordLeader(leader);
         if (!here) {
-            requests.primacy.lost();
-            state.keyValues().lessor().demote();
+            services.leases().demote();
         }
         if (another) {
             leaderChanges.increment();
             if (here) {
-                requests.timeouts.elected();
+                services.pipeline().elected();
             }
-            requests.leaderChanged();
+            services.leaderChanged();
         }
         if (soft.leader() != 0) {
-            requests.proposals.leaderChanged();
+            services.pipeline().proposals().leaderChanged();
             consensus.loop().betweenApplies(this::publish);
         }
     }
 
     @Override
     public void confirmed(ReadState read) {
-        requests.reads.confirmed(read);
+        services.pipeline().reads().confirmed(read);
     }
 
     @Override
@@ -144,15 +122,13 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     @Override
     public void termBegan(long term) {
         // Only an entry of this member's own term promotes the lessor: after an earlier leader's entry, that leader's
-        // revocations may still be unapplied. A second empty entry of the term (a dropped conf change) must not promote
-        // it again, which would extend leases that have expired since.
+        // revocations may still be unapplied. A dropped conf change is also an empty entry, so this method may be
+        // called twice in a term.
         boolean leads = consensus.loop().leading() && term == consensus.loop().term();
-        if (leads && !requests.primacy.still(term)) {
-            state.keyValues().lessor().promote(electionMillis);
-            requests.primacy.gained(term);
-            versions.monitor();
+        if (leads && services.leases().promote(term)) {
+            services.cluster().monitorVersion();
         }
-        requests.leaderChanged();
+        services.leaderChanged();
     }
 
     @Override
@@ -175,12 +151,14 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 .log("server error");
         LOG.warn("data-dir used by this member must be removed");
         // If this member leads, the delay lets the followers learn that its removal is committed.
-        requests.ticker.after(REMOVED_STOPS_AFTER_MILLIS, () -> observer.fatal(new RemovedException(REMOVED)));
+        services.pipeline()
+                .timer()
+                .after(REMOVED_STOPS_AFTER_MILLIS, () -> observer.fatal(new RemovedException(REMOVED)));
     }
 
     @Override
     public void quotaExceeded(Runnable answer) {
-        requests.noSpace.raiseThen(answer);
+        services.pipeline().noSpace().raiseThen(answer);
     }
 
     /**
@@ -189,17 +167,6 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
      */
     boolean ready() {
         return ready;
-    }
-
-    /** Retries a refused publication, and updates the cluster version. Called periodically. */
-    void monitorVersion() {
-        publication.publishRefused();
-        versions.monitor();
-    }
-
-    /** Ends a downgrade that is complete; called periodically. */
-    void monitorDowngrade() {
-        versions.monitorDowngrade();
     }
 
     /**
@@ -213,7 +180,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 && term != publicationTerm
                 && state.membership().member(consensus.loop().leader()) != null) {
             publicationTerm = term;
-            publication.publish(this::published);
+            services.cluster().publish(this::published);
         }
     }
 
@@ -228,7 +195,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             return;
         }
         ready = true;
-        versions.monitor();
+        services.cluster().monitorVersion();
         observer.ready();
     }
 }

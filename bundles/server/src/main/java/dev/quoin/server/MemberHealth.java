@@ -17,7 +17,7 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public @Nullable String alarm(Collection<String> excluded) {
-        for (AlarmMember alarm : member.state.alarms().get(AlarmType.NONE)) {
+        for (AlarmMember alarm : member.state().alarms().get(AlarmType.NONE)) {
             if (!excluded.contains(Alarms.name(alarm))) {
                 return Alarms.name(alarm);
             }
@@ -32,7 +32,7 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public boolean learner() {
-        return member.state.membership().learner(member.headers.memberId());
+        return member.state().membership().learner(member.headers().memberId());
     }
 
     @Override
@@ -40,45 +40,47 @@ record MemberHealth(EtcdServer member) implements Health {
         // A member whose disk hangs gets its read index, and then waits without a limit for the entries to be applied.
         CompletableFuture<@Nullable MemberException> first = new CompletableFuture<>();
         var unused = first.thenAccept(outcome);
-        member.requests.reads.whenLinearizable(first::complete);
+        member.services().pipeline().reads().whenLinearizable(first::complete);
         if (!first.isDone()) {
-            member.requests.ticker.after(
-                    member.requestTimeoutMillis(), () -> first.complete(new MemberException(EtcdError.TIMEOUT)));
+            member.services()
+                    .pipeline()
+                    .timer()
+                    .after(member.requestTimeoutMillis(), () -> first.complete(new MemberException(EtcdError.TIMEOUT)));
         }
     }
 
     @Override
     public boolean diskStalled() {
-        return member.consensus.stall().stalled();
+        return member.consensus().stall().stalled();
     }
 
     @Override
     public String missingEntries() {
-        return member.refill.missing();
+        return member.refill().missing();
     }
 
     @Override
     public String difference() {
-        return member.integrity.difference();
+        return member.integrity().difference();
     }
 
     @Override
     public String fence() {
-        return member.integrity.fenceReason();
+        return member.integrity().fenceReason();
     }
 
     @Override
     public String damage() {
-        return member.integrity.damage();
+        return member.integrity().damage();
     }
 
     @Override
     public String failingTasks() {
-        return member.background.failing();
+        return member.services().pipeline().failingTasks();
     }
 
     @Override
     public boolean givesReason() {
-        return member.level.atLeast(CompatibilityLevel.V3_5);
+        return member.level().atLeast(CompatibilityLevel.V3_5);
     }
 }

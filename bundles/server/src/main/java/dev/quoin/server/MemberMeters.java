@@ -29,7 +29,7 @@ final class MemberMeters {
                 "Whether or not this member is a leader. 1 if is, 0 otherwise.",
                 () -> !member.closed() && member.loop().leading() ? 1 : 0);
         meters.gauge("etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.", () -> {
-            return member.state.membership().learner(member.headers.memberId()) ? 1 : 0;
+            return member.state().membership().learner(member.headers().memberId()) ? 1 : 0;
         });
         meters.gauge(
                 "etcd_server_proposals_committed_total",
@@ -38,7 +38,7 @@ final class MemberMeters {
         meters.gauge(
                 "etcd_server_proposals_applied_total",
                 "The total number of consensus proposals applied.",
-                member.state.applied()::get);
+                member.state().applied()::get);
         meters.gauge(
                 "etcd_server_quota_backend_bytes",
                 "Current backend storage quota size in bytes.",
@@ -46,15 +46,15 @@ final class MemberMeters {
         meters.gauge(
                 "quoin_server_log_disk_stalled",
                 "1 while a write to the log takes most of an election time-out, and for a few seconds after it. 0 otherwise.",
-                () -> member.consensus.stall().stalled() ? 1 : 0);
+                () -> member.consensus().stall().stalled() ? 1 : 0);
         meters.counter(
                 "quoin_server_log_disk_stalls_total",
                 "How often the log's disk has stalled.",
-                () -> member.consensus.stall().stalls());
+                () -> member.consensus().stall().stalls());
         meters.gauge(
                 "etcd_server_snapshot_apply_in_progress_total",
                 "1 if the server is applying the incoming snapshot. 0 if none.",
-                () -> member.peers.installing() ? 1 : 0);
+                () -> member.peers().installing() ? 1 : 0);
         meters.gauge(
                 "etcd_server_version",
                 "Which version is running. 1 for 'server_version' label with current version.",
@@ -66,7 +66,7 @@ final class MemberMeters {
                 "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
                 () -> 1,
                 "server_id",
-                MemberIds.hex(member.headers.memberId()));
+                MemberIds.hex(member.headers().memberId()));
     }
 
     /** The feature gates of etcd 3.6 and later. */

@@ -38,13 +38,13 @@ final class MemberStatus implements RequestSource {
     @Override
     public @Nullable MemberRequests serving() {
         EtcdServer server = running;
-        return server != null && server.ready() ? server.requests.offered : null;
+        return server != null && server.ready() ? server.services().requests() : null;
     }
 
     @Override
     public @Nullable MemberRequests started() {
         EtcdServer server = running;
-        return server == null ? null : server.requests.offered;
+        return server == null ? null : server.services().requests();
     }
 
     @Override

@@ -46,7 +46,7 @@ final class MemberSupervisor {
         CLOSED
     }
 
-    final MemberStatus status;
+    private final MemberStatus status;
 
     private final MemberDependencies dependencies;
     private final FrameworkNotifier notifier;
@@ -77,6 +77,10 @@ final class MemberSupervisor {
         this.notifier = notifier;
         this.conditions = conditions;
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    MemberStatus status() {
+        return status;
     }
 
     /** @param service registered while the member serves */

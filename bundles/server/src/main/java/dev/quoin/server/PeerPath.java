@@ -1,9 +1,10 @@
 package dev.quoin.server;
 
 import dev.quoin.api.peer.LocalPeer;
+import dev.quoin.api.peer.PeerRequests;
+import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.LevelSettings;
@@ -14,7 +15,9 @@ import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.NoPeers;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.peers.Peers;
+import dev.quoin.server.raft.HeartbeatMonitor;
 import dev.quoin.server.raft.RaftLoop;
+import dev.quoin.server.raft.Transport;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ReceivedDatabases;
 import dev.quoin.server.snapshot.SnapshotInstall;
@@ -33,10 +36,9 @@ final class PeerPath implements AutoCloseable {
 
     private static final String MIN_CLUSTER_VERSION = "3.0.0";
 
-    final Peers peers;
-    final SnapshotSender sender;
-    final SnapshotTrees trees;
-
+    private final Peers peers;
+    private final SnapshotSender sender;
+    private final SnapshotTrees trees;
     private final MemberOptions options;
     private final MemberDependencies dependencies;
     private final long memberId;
@@ -64,7 +66,7 @@ final class PeerPath implements AutoCloseable {
         this.state = state;
         traffic = new AppendTraffic(options.name(), booted.memberId(), dependencies.clock());
         peers = new Peers(booted.memberId(), state.membership(), removal, traffic);
-        MemberInquiry inquiry = new MemberInquiry(access().requests(), booted.clusterId(), options.inquiryTimeout());
+        MemberInquiry inquiry = new MemberInquiry(requests(), booted.clusterId(), options.inquiryTimeout());
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), dependencies.disk());
         sender = new SnapshotSender(
@@ -82,9 +84,37 @@ final class PeerPath implements AutoCloseable {
                 state.checks());
     }
 
-    PeerAccess access() {
+    PeerTransport transport() {
+        return peers.transport();
+    }
+
+    /** Returns the client for HTTP requests to other members. */
+    PeerRequests requests() {
         PeerTransports transports = dependencies.peers();
-        return new PeerAccess(peers.transport(), transports == null ? new NoPeers() : transports.requests(), traffic);
+        return transports == null ? new NoPeers() : transports.requests();
+    }
+
+    /** Returns the transport through which the Raft loop sends its messages. */
+    Transport raftTransport() {
+        return new HeartbeatMonitor(
+                peers, dependencies.clock(), options.raft().heartbeatMillis(), dependencies.meters());
+    }
+
+    /** Returns the number of peers that are connected. */
+    int active() {
+        return peers.active();
+    }
+
+    AppendTraffic traffic() {
+        return traffic;
+    }
+
+    SnapshotSender sender() {
+        return sender;
+    }
+
+    SnapshotTrees trees() {
+        return trees;
     }
 
     /** Routes incoming messages and snapshots to the Raft loop. Call it before the executors start. */

@@ -36,7 +36,7 @@ public final class PeerRoutes implements HttpHandler {
         MemberComponent bound = member;
         EtcdServer running = bound == null ? null : bound.status().running();
         if (running != null) {
-            running.requests.answerPeer(request, responder);
+            running.services().answerPeer(request, responder);
         } else {
             responder.respond(503, "text/plain; charset=utf-8", "etcdserver: server stopped\n");
         }

@@ -18,6 +18,7 @@ import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.bootstrap.Booted;
@@ -27,6 +28,8 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.raft.RaftLoop;
+import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.snapshot.CurrentState;
 import dev.quoin.server.snapshot.State;
 import java.io.IOException;
@@ -120,6 +123,30 @@ record ReplicatedState(
             membership.joins(joined.members());
             joined.version().ifPresent(membership.versions()::joins);
         }
+    }
+
+    /** Combines this state with the other parts of the member that the services are built from. */
+    MemberContext context(
+            MemberOptions options,
+            CompatibilityLevel level,
+            MemberDependencies dependencies,
+            Headers headers,
+            Quota quota,
+            RaftLoop loop,
+            PeerPath peers) {
+        return new MemberContext(
+                options,
+                level,
+                dependencies,
+                headers,
+                current,
+                membership,
+                alarms,
+                applied,
+                quota,
+                loop,
+                peers.transport(),
+                peers.requests());
     }
 
     /** The limits of this state, on disk and in the heap of this process. */

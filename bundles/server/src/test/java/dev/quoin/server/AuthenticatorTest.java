@@ -130,7 +130,7 @@ class AuthenticatorTest {
             String token = login(issuer, "any", "as alice");
             assertThat(token).doesNotContain("alice");
             assertThat(List.of(user(second, token), user(first, token))).containsOnly("alice");
-            assertThat(first.member.requests.auth.loginMillisLeft(new Caller(token, "")))
+            assertThat(first.member.services().auth().service().loginMillisLeft(new Caller(token, "")))
                     .isBetween(1L, 3_600_000L);
         }
     }
@@ -178,7 +178,7 @@ class AuthenticatorTest {
             for (WiredMember issuer : members) {
                 String token = login(issuer, "alice", "p");
                 assertThat(user(first, token)).isEqualTo("alice");
-                assertThat(first.member.requests.auth.loginMillisLeft(new Caller(token, "")))
+                assertThat(first.member.services().auth().service().loginMillisLeft(new Caller(token, "")))
                         .isEqualTo(Long.MAX_VALUE);
                 String unknown = (token.startsWith("x") ? "y" : "x") + token.substring(1);
                 assertThat(user(first, unknown)).isEqualTo(INVALID);
@@ -205,8 +205,9 @@ class AuthenticatorTest {
         Caller caller = new Caller(token, "");
         FutureReply<LeaseLeasesResponse> reply = new FutureReply<>();
         member.requests().leases(caller, LeaseLeasesRequest.getDefaultInstance(), reply);
-        return reply.handle((response, failure) ->
-                        failure == null ? member.member.requests.auth.user(caller) : failure.getMessage())
+        return reply.handle((response, failure) -> failure == null
+                        ? member.member.services().auth().service().user(caller)
+                        : failure.getMessage())
                 .get(60, SECONDS);
     }
 

@@ -142,9 +142,9 @@ final class ClusterTest {
         WiredMember away = follower();
         WiredMember other = otherThan(away);
         long begun = other.putAndWait("w", "0");
-        await(() -> away.member.state.keyValues().revision() >= begun);
+        await(() -> away.member.state().keyValues().revision() >= begun);
         List<Long> seen = new CopyOnWriteArrayList<>();
-        WatchStream stream = away.member.state.current().watch(new WatchListener() {
+        WatchStream stream = away.member.state().current().watch(new WatchListener() {
             @Override
             public boolean offer(long watchId, WatchEvents events) {
                 events.events().forEach(event -> seen.add(event.getKv().getModRevision()));
@@ -200,9 +200,9 @@ final class ClusterTest {
         join("d", CLUSTER + ",d=http://d:1");
         WiredMember joined = members.get(3);
         await(() -> "v119".equals(joined.get("k19")) && joined.hash() == other.hash());
-        long cluster = other.member.headers.clusterId();
-        assertThat(joined.member.headers.clusterId()).isEqualTo(cluster);
-        await(() -> joined.member.state.membership().members().size() == 4);
+        long cluster = other.member.headers().clusterId();
+        assertThat(joined.member.headers().clusterId()).isEqualTo(cluster);
+        await(() -> joined.member.state().membership().members().size() == 4);
     }
 
     @Test
@@ -234,7 +234,7 @@ final class ClusterTest {
         WiredMember alone = members.get(0);
         assertThat(alone.get("k19")).isEqualTo("v59");
         assertThat(alone.putAndWait("k", "alone")).isPositive();
-        assertThat(alone.member.state.membership().members())
+        assertThat(alone.member.state().membership().members())
                 .extracting(ClusterMember::id)
                 .containsExactly(survivor.id());
     }
@@ -317,11 +317,11 @@ final class ClusterTest {
         CompletableFuture<Long> unknown = first.put("unknown", "v");
         await(() -> WiredMember.leaderOf(members) != first);
         assertThat(WiredMember.leaderOf(members).putAndWait("k", "v")).isPositive();
-        await(() ->
-                !first.member.loop().leading() && first.member.consensus.stall().stalled());
-        await(() -> !first.member.state.keyValues().lessor().primary());
+        await(() -> !first.member.loop().leading()
+                && first.member.consensus().stall().stalled());
+        await(() -> !first.member.state().keyValues().lessor().primary());
         first.stalling.stall(false);
-        await(() -> !first.member.consensus.stall().stalled() && "v".equals(first.get("k")));
+        await(() -> !first.member.consensus().stall().stalled() && "v".equals(first.get("k")));
         assertThat(first.putAndWait("k", "again")).isPositive();
         await(unknown::isDone);
         assertThat(first.meters.count("quoin_server_log_disk_stalls_total")).isPositive();
@@ -353,7 +353,7 @@ final class ClusterTest {
         WiredMember alone = members.get(0);
         alone.stalling.stall(true);
         CompletableFuture<Long> slow = alone.put("k", "v");
-        await(() -> alone.member.consensus.stall().stalled());
+        await(() -> alone.member.consensus().stall().stalled());
         assertThat(alone.member.loop().leading()).isTrue();
         assertThat(slow).isNotDone();
         alone.stalling.stall(false);
@@ -372,7 +372,7 @@ final class ClusterTest {
         });
         // The list of a member that lags behind its leader lacks the new one, as etcd's does.
         int listed = cluster.split(",", -1).length;
-        await(() -> members.get(0).member.state.membership().members().size() == listed);
+        await(() -> members.get(0).member.state().membership().members().size() == listed);
         network.answers = this::page;
         Map<String, Object> settings = WiredMember.settings(name, cluster);
         settings.put("initial$_$cluster$_$state", "existing");
@@ -383,10 +383,10 @@ final class ClusterTest {
         EtcdServer member = members.get(0).member;
         String body = request.path().equals("/version")
                 ? "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}"
-                : MembershipJson.members(member.state.membership().members());
+                : MembershipJson.members(member.state().membership().members());
         return new PeerResponse(
                 200,
-                Map.of("x-etcd-cluster-id", Long.toHexString(member.headers.clusterId())),
+                Map.of("x-etcd-cluster-id", Long.toHexString(member.headers().clusterId())),
                 body.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -91,8 +91,9 @@ final class DamagedCheckpointTest {
         try (WiredMember member = start(disk, backend)) {
             member.putAndWait("first", FIRST);
             member.putMany(SNAPSHOT_COUNT);
-            Await.until("a snapshot", () -> member.member.consensus.snapshots().latest() != null);
-            index = member.member.consensus.snapshots().latest().index();
+            Await.until(
+                    "a snapshot", () -> member.member.consensus().snapshots().latest() != null);
+            index = member.member.consensus().snapshots().latest().index();
         }
         DataDirectory directory = DataDirectory.of(Path.of("/a"), "");
         try (BackendSnapshot pinned = backend.open(SNAP).pin()) {

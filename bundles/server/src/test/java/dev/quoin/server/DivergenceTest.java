@@ -59,8 +59,8 @@ final class DivergenceTest {
         members.get(0).putMany(400);
         agree();
         for (WiredMember member : members) {
-            assertThat(member.member.integrity.difference()).isEmpty();
-            assertThat(member.member.integrity.fenceReason()).isEmpty();
+            assertThat(member.member.integrity().difference()).isEmpty();
+            assertThat(member.member.integrity().fenceReason()).isEmpty();
         }
     }
 
@@ -102,16 +102,16 @@ final class DivergenceTest {
         await(() -> "v".equals(wrong.get("k")));
         writeBehindTheLog(wrong);
         other.putAndWait("after", "x");
-        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
+        await(() -> !wrong.member.integrity().fenceReason().isEmpty());
         assertThat(wrong.meters.gauge(DIFFERING)).isEqualTo(2);
         assertThat(wrong.meters.gauge("quoin_server_fenced")).isEqualTo(1);
         // It is known to be fenced a moment before it refuses.
         await(() -> refusal(wrong).contains("etcdserver: corrupt cluster"));
         for (WiredMember member : members) {
             if (member != wrong) {
-                await(() -> member.member.integrity.difference().contains(Long.toHexString(wrong.id())));
-                assertThat(member.member.integrity.fenceReason()).isEmpty();
-                assertThat(member.member.state.alarms().get(AlarmType.NONE)).isEmpty();
+                await(() -> member.member.integrity().difference().contains(Long.toHexString(wrong.id())));
+                assertThat(member.member.integrity().fenceReason()).isEmpty();
+                assertThat(member.member.state().alarms().get(AlarmType.NONE)).isEmpty();
             }
         }
         // The others go on.
@@ -128,17 +128,17 @@ final class DivergenceTest {
         await(() -> "v".equals(wrong.get("k")));
         writeBehindTheLog(wrong);
         other.putAndWait("after", "x");
-        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
+        await(() -> !wrong.member.integrity().fenceReason().isEmpty());
         await(() -> wrong.disk.exists(snap(wrong).resolve("fenced")));
         WiredMember again = restarted(at);
-        assertThat(again.member.integrity.fenceReason()).isNotEmpty();
-        assertThat(again.member.integrity.fenceReason()).contains("majority", "etcdutl rebuild");
+        assertThat(again.member.integrity().fenceReason()).isNotEmpty();
+        assertThat(again.member.integrity().fenceReason()).contains("majority", "etcdutl rebuild");
         assertThatThrownBy(() -> again.put("x", "y").get(10, TimeUnit.SECONDS))
                 .hasMessageContaining("etcdserver: corrupt cluster");
         await(() -> other.applied() >= again.applied());
         writeDatabase(other, again);
         WiredMember whole = restarted(at);
-        assertThat(whole.member.integrity.fenceReason()).isEmpty();
+        assertThat(whole.member.integrity().fenceReason()).isEmpty();
         assertThat(whole.disk.list(snap(whole))).doesNotContain("fenced", "rebuild.db");
         other.putAndWait("k", "w");
         await(() -> "w".equals(whole.get("k")) && whole.hash() == other.hash());
@@ -170,7 +170,7 @@ final class DivergenceTest {
     /** What {@code etcdutl rebuild} does. */
     private static void writeDatabase(WiredMember giver, WiredMember taker) throws Exception {
         Path file = snap(taker).resolve("rebuild.db");
-        try (BackendSnapshot pinned = giver.member.state.store().pin();
+        try (BackendSnapshot pinned = giver.member.state().store().pin();
                 DiskFile target = taker.disk.create(file)) {
             new BboltImages(taker.disk).prepare(pinned).writeTo(target.appender(), written -> {});
             target.sync();
@@ -185,7 +185,7 @@ final class DivergenceTest {
         WiredMember wrong = WiredMember.leaderOf(members);
         writeBehindTheLog(wrong);
         otherThan(wrong).putAndWait("after", "x");
-        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
+        await(() -> !wrong.member.integrity().fenceReason().isEmpty());
         await(() -> !wrong.member.loop().leading());
     }
 
@@ -197,8 +197,8 @@ final class DivergenceTest {
         wrong.putAndWait("k", "v");
         writeBehindTheLog(wrong);
         members.get(1).putAndWait("after", "x");
-        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
-        assertThat(members.get(1).member.integrity.fenceReason()).isEmpty();
+        await(() -> !wrong.member.integrity().fenceReason().isEmpty());
+        assertThat(members.get(1).member.integrity().fenceReason()).isEmpty();
     }
 
     @Test
@@ -209,9 +209,9 @@ final class DivergenceTest {
         writeBehindTheLog(wrong);
         wrong.putAndWait("after", "x");
         await(() -> members.stream()
-                .noneMatch(member -> member.member.integrity.difference().isEmpty()));
+                .noneMatch(member -> member.member.integrity().difference().isEmpty()));
         assertThat(members)
-                .noneMatch(member -> !member.member.integrity.fenceReason().isEmpty());
+                .noneMatch(member -> !member.member.integrity().fenceReason().isEmpty());
     }
 
     /** What a bad memory or a bug would do: the store changes, the log does not say so. */
@@ -219,8 +219,8 @@ final class DivergenceTest {
         CompletableFuture<Void> written = new CompletableFuture<>();
         member.member.loop().betweenApplies(() -> {
             try {
-                StoreTxn storeTxn = member.member.state.store().begin();
-                MvccTxn txn = member.member.state.keyValues().begin(storeTxn);
+                StoreTxn storeTxn = member.member.state().store().begin();
+                MvccTxn txn = member.member.state().keyValues().begin(storeTxn);
                 txn.put(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("flipped"), 0);
                 txn.end();
                 storeTxn.end();

@@ -25,7 +25,7 @@ class EarlierReleaseTest {
     void aRefusedUpdateStaysRefused() throws Exception {
         logAnUpdate();
         try (WiredMember member = start()) {
-            assertThat(member.member.state.tree().hasExpiring()).isFalse();
+            assertThat(member.member.state().tree().hasExpiring()).isFalse();
         }
     }
 
@@ -35,7 +35,7 @@ class EarlierReleaseTest {
         // The earlier release leaves the same log, without this file.
         disk.delete(SNAP.resolve("state"));
         try (WiredMember member = start()) {
-            assertThat(member.member.state.tree().hasExpiring()).isTrue();
+            assertThat(member.member.state().tree().hasExpiring()).isTrue();
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> disk.list(SNAP).stream().anyMatch(name -> name.endsWith(".checkpoint")));
             update(member, "/1/later");
@@ -47,7 +47,7 @@ class EarlierReleaseTest {
     }
 
     private static boolean expires(WiredMember member, String path) throws Exception {
-        return member.member.state.tree().get(path, false, false).node().expirationNanos() != 0;
+        return member.member.state().tree().get(path, false, false).node().expirationNanos() != 0;
     }
 
     private void logAnUpdate() throws Exception {
@@ -64,7 +64,7 @@ class EarlierReleaseTest {
 
     private static void put(WiredMember member, Request.Builder request) throws Exception {
         CompletableFuture<Object> applied = new CompletableFuture<>();
-        member.member.requests.proposals.propose(request.setMethod("PUT"), applied::complete);
+        member.member.services().pipeline().proposals().propose(request.setMethod("PUT"), applied::complete);
         applied.get(60, SECONDS);
     }
 

@@ -51,7 +51,7 @@ final class FirstElectionTest {
             members.add(start(name, advance));
         }
         for (EtcdServer member : members) {
-            Await.until("two active peers", () -> member.peers.peers.active() >= 2);
+            Await.until("two active peers", () -> member.peers().active() >= 2);
         }
         timers.pass(Duration.ZERO);
         for (EtcdServer member : members) {

@@ -75,7 +75,7 @@ final class InitialCheckTest {
         run.start(new NoService());
         assertThat(reasons.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
                 .isEqualTo("checkInitialHashKV failed: " + MemberIds.hex(id) + " found data inconsistency with peers");
-        assertThat(run.status.running()).isNull();
+        assertThat(run.status().running()).isNull();
         run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
 
         othersAnswer(hash);
@@ -98,7 +98,7 @@ final class InitialCheckTest {
         MemberSupervisor run = run();
         run.start(new NoService());
         try {
-            Await.until("the start or its failure", () -> run.status.running() != null || !reasons.isEmpty());
+            Await.until("the start or its failure", () -> run.status().running() != null || !reasons.isEmpty());
             assertThat(reasons).isEmpty();
         } finally {
             run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));

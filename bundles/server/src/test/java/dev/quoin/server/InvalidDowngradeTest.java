@@ -28,7 +28,7 @@ final class InvalidDowngradeTest {
             raised.ready.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             Await.until(
                     "the cluster version",
-                    () -> raised.member.state.membership().clusterVersion().equals("3.5.0"));
+                    () -> raised.member.state().membership().clusterVersion().equals("3.5.0"));
         }
         try (WiredMember lower =
                 WiredMember.start(disk.crashed(Crash.LOSE_UNSYNCED, new Random(1)), network, settings("3.4"))) {

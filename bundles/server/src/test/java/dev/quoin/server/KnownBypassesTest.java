@@ -69,7 +69,7 @@ class KnownBypassesTest {
     private String level;
 
     private WiredMember wired;
-    private RequestPath member;
+    private Services services;
     private Dispatcher requests;
     private ScopedWatches watches;
     private Caller user;
@@ -81,7 +81,7 @@ class KnownBypassesTest {
         settings.put("bcrypt$_$cost", 4L);
         wired = WiredMember.startWithAuth(new CrashableDisk(), new WiredPeers(new SystemClock()), settings);
         wired.ready.get(60, TimeUnit.SECONDS);
-        member = wired.member.requests;
+        services = wired.member.services();
         requests = wired.requests();
         watches = new ScopedWatches(UngatedMember.scope(wired.member));
         manage(AuthUserAddRequest.class, "name: 'root' password: 'r'", AuthUserAddResponse.getDefaultInstance());
@@ -105,7 +105,9 @@ class KnownBypassesTest {
 
     private String login() throws Exception {
         FutureReply<AuthenticateResponse> login = new FutureReply<>();
-        member.auth.authenticate(TextFormat.parse("name: 'u' password: 'p'", AuthenticateRequest.class), login);
+        services.auth()
+                .service()
+                .authenticate(TextFormat.parse("name: 'u' password: 'p'", AuthenticateRequest.class), login);
         return login.get(60, TimeUnit.SECONDS).getToken();
     }
 
@@ -233,8 +235,9 @@ class KnownBypassesTest {
     void aNestedReadThatReachedTheLogUnchecked() throws Exception {
         FutureReply<TxnResponse> reply = new FutureReply<>();
         String entry = "txn { success { request_txn { success { request_range { key: 'secret' } } } } }";
-        member.proposals.propose(
-                TextFormat.parse(entry, InternalRaftRequest.class).toBuilder(), TxnResponse.class, reply);
+        services.pipeline()
+                .proposals()
+                .propose(TextFormat.parse(entry, InternalRaftRequest.class).toBuilder(), TxnResponse.class, reply);
         assertThat(outcome(reply)).isEqualTo(NOBODY);
     }
 
@@ -253,7 +256,8 @@ class KnownBypassesTest {
 
     private <Q extends Message, R extends Message> void manage(Class<Q> type, String text, R response)
             throws Exception {
-        Method<Q, R> method = (caller, request, reply) -> member.auth.manage(caller, request, response, reply);
+        Method<Q, R> method =
+                (caller, request, reply) -> services.auth().service().manage(caller, request, response, reply);
         assertThat(call(method, Caller.LOCAL, type, text)).isEqualTo(OK);
     }
 

@@ -69,8 +69,11 @@ final class LeaderChangeTest {
     /** Asks for a linearizable read; completes with why it failed, or with the empty string. */
     private static CompletableFuture<String> read(WiredMember member) {
         CompletableFuture<String> outcome = new CompletableFuture<>();
-        member.member.requests.reads.whenLinearizable(
-                failure -> outcome.complete(failure == null ? "" : failure.text()));
+        member.member
+                .services()
+                .pipeline()
+                .reads()
+                .whenLinearizable(failure -> outcome.complete(failure == null ? "" : failure.text()));
         return outcome;
     }
 

@@ -100,8 +100,11 @@ final class LogBehindBackendTest {
         WiredMember member = start(new CrashableDisk(), settings("a", ALONE));
         member.ready.get(60, SECONDS);
         CompletableFuture<Object> applied = new CompletableFuture<>();
-        member.member.requests.proposals.propose(
-                Request.newBuilder().setMethod("PUT").setPath("/1/pear"), applied::complete);
+        member.member
+                .services()
+                .pipeline()
+                .proposals()
+                .propose(Request.newBuilder().setMethod("PUT").setPath("/1/pear"), applied::complete);
         applied.get(60, SECONDS);
         CrashableDisk copy = copyWhileWriting(member);
         if (imported) {

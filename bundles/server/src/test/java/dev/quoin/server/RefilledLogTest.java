@@ -95,7 +95,7 @@ final class RefilledLogTest {
     private boolean takesOver(WiredMember back) throws Exception {
         CompletableFuture<Boolean> leads = new CompletableFuture<>();
         WiredMember leader = WiredMember.leaderOf(members);
-        leader.member.requests.transfers.to(back.id(), failure -> leads.complete(failure == null));
+        leader.member.services().cluster().transfers().to(back.id(), failure -> leads.complete(failure == null));
         return leads.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 

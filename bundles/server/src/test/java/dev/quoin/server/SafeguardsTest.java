@@ -88,7 +88,7 @@ final class SafeguardsTest {
         WiredMember alone = members.get(0);
         assertThatThrownBy(() -> alone.put("k", "v".repeat(20_000)).get(30, TimeUnit.SECONDS))
                 .hasMessageContaining(NO_SPACE);
-        alone.member.requests.noSpace.withdraw();
+        alone.member.services().pipeline().noSpace().withdraw();
         assertThatThrownBy(() -> alone.put("k", "v").get(30, TimeUnit.SECONDS)).hasMessageContaining(NO_SPACE);
     }
 
@@ -116,7 +116,7 @@ final class SafeguardsTest {
         WiredMember alone = members.get(0);
         checkpoint(alone);
         Await.until("a checkpoint", () -> files(alone, "snap", ".checkpoint") == 1);
-        ((MapStore) alone.member.state.store()).pretendMoving(true);
+        ((MapStore) alone.member.state().store()).pretendMoving(true);
         alone.stalling.usableBytes(100L << 20);
         fillSegments(alone);
         // Snapshots are saved one after the other, so the first has ended when the second has its file.
@@ -146,7 +146,7 @@ final class SafeguardsTest {
         List<WiredMember> followers = new ArrayList<>(members);
         WiredMember leader = WiredMember.leaderOf(members);
         followers.remove(leader);
-        followers.get(0).member.consensus.fence();
+        followers.get(0).member.consensus().fence();
         network.isolate(leader.id(), true);
         assertThat(WiredMember.leaderOf(followers).putAndWait("k", "v")).isPositive();
     }
@@ -160,7 +160,7 @@ final class SafeguardsTest {
         WiredMember behind = followers.get(1);
         network.isolate(behind.id(), true);
         leader.putAndWait("k", "v");
-        followers.get(0).member.consensus.fence();
+        followers.get(0).member.consensus().fence();
         members.remove(leader);
         leader.close();
         network.isolate(behind.id(), false);
@@ -210,7 +210,7 @@ final class SafeguardsTest {
     void anIdleMemberStopsWhenItsEngineHasFailed() throws Exception {
         start(Map.of(), "a");
         WiredMember alone = members.get(0);
-        ((MapStore) alone.member.state.store()).fail(new BackendException("injected"));
+        ((MapStore) alone.member.state().store()).fail(new BackendException("injected"));
         assertThat(alone.fatal.get(60, TimeUnit.SECONDS)).hasMessage("injected");
     }
 
@@ -219,7 +219,7 @@ final class SafeguardsTest {
         start(Map.of(), "a");
         WiredMember alone = members.get(0);
         alone.putAndWait("k", "v");
-        ((MapStore) alone.member.state.store()).damage(Bucket.KEY, 1);
+        ((MapStore) alone.member.state().store()).damage(Bucket.KEY, 1);
         Await.until("a checkpoint", () -> {
             checkpoint(alone);
             return files(alone, "snap", ".checkpoint") > 0;
@@ -229,11 +229,11 @@ final class SafeguardsTest {
     }
 
     private static boolean alarmed(WiredMember member) {
-        return member.member.state.alarms().raised(AlarmType.NOSPACE);
+        return member.member.state().alarms().raised(AlarmType.NOSPACE);
     }
 
     private static void checkpoint(WiredMember member) throws Exception {
-        member.member.loop().betweenApplies(member.member.consensus.snapshots()::cutLog);
+        member.member.loop().betweenApplies(member.member.consensus().snapshots()::cutLog);
         member.putAndWait("k", "v");
     }
 

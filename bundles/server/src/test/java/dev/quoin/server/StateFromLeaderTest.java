@@ -79,7 +79,7 @@ final class StateFromLeaderTest {
         v2("DELETE", "/1/pear", "");
         WiredMember late = start("c", "3.6", "", new CrashableDisk());
         assertThat(outcome(late)).isEqualTo("serves");
-        ReplicatedState state = late.member.state;
+        ReplicatedState state = late.member.state();
         assertThat(state.checks().allowsClusterVersion(EtcdRelease.V3_6.version(), state.tree()))
                 .isTrue();
 
@@ -110,7 +110,7 @@ final class StateFromLeaderTest {
             assertThat(outcome(member)).isEqualTo("serves");
             Await.until(
                     "a cluster version",
-                    () -> !member.member.state.membership().clusterVersion().isEmpty());
+                    () -> !member.member.state().membership().clusterVersion().isEmpty());
         }
     }
 
@@ -135,8 +135,9 @@ final class StateFromLeaderTest {
                     Request.newBuilder().setMethod(method).setPath(path).setVal(value);
             members.get(0)
                     .member
-                    .requests
-                    .proposals
+                    .services()
+                    .pipeline()
+                    .proposals()
                     .propose(request, outcome -> applied.complete(outcome.failure() == null));
             return applied.get(PATIENCE_SECONDS, SECONDS);
         });

@@ -56,8 +56,9 @@ final class StoreReplacementTest {
         try (WiredMember member = WiredMember.start(disk, new WiredPeers(new SystemClock()), whole, SETTINGS)) {
             member.ready.get(60, TimeUnit.SECONDS);
             member.putMany(60);
-            Await.until("a snapshot", () -> member.member.consensus.snapshots().latest() != null);
-            snapshotIndex = member.member.consensus.snapshots().latest().index();
+            Await.until(
+                    "a snapshot", () -> member.member.consensus().snapshots().latest() != null);
+            snapshotIndex = member.member.consensus().snapshots().latest().index();
         }
         StoreTxn txn = whole.open(SNAP).begin();
         txn.put(Bucket.META, UNLOGGED, VALUE.getBytes(StandardCharsets.UTF_8));

@@ -82,7 +82,7 @@ final class TakenOverDirectoryTest {
             }
             // The one snapshot, with its mark; there are too few entries for a second.
             Await.until(
-                    "the snapshot", () -> member.member.consensus.snapshots().latest() != null);
+                    "the snapshot", () -> member.member.consensus().snapshots().latest() != null);
         }
         disk = written.crashed(Crash.KEEP_UNSYNCED, new Random(0));
         snapshotIndex =

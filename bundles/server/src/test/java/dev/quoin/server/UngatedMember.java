@@ -18,12 +18,12 @@ record UngatedMember(EtcdServer member) implements RequestSource {
 
     @Override
     public MemberRequests serving() {
-        return member.requests.offered;
+        return member.services().requests();
     }
 
     @Override
     public MemberRequests started() {
-        return member.requests.offered;
+        return member.services().requests();
     }
 
     @Override

@@ -179,11 +179,11 @@ final class WiredMember implements AutoCloseable {
     }
 
     long id() {
-        return member.headers.memberId();
+        return member.headers().memberId();
     }
 
     long applied() {
-        return member.state.applied().get();
+        return member.state().applied().get();
     }
 
     Dispatcher requests() {
@@ -225,8 +225,9 @@ final class WiredMember implements AutoCloseable {
     /** The value of a key here, or null. */
     @Nullable
     String get(String key) throws Exception {
-        var found =
-                member.state.keyValues().range(ByteString.copyFromUtf8(key), null, 0, 0, RangeContent.KEYS_AND_VALUES);
+        var found = member.state()
+                .keyValues()
+                .range(ByteString.copyFromUtf8(key), null, 0, 0, RangeContent.KEYS_AND_VALUES);
         return found.keyValues().isEmpty()
                 ? null
                 : found.keyValues().get(0).getValue().toStringUtf8();
@@ -249,9 +250,11 @@ final class WiredMember implements AutoCloseable {
                 .collect(Collectors.toMap(
                         header -> header.getKey().toLowerCase(Locale.ROOT), header -> List.of(header.getValue())));
         CompletableFuture<PeerResponse> answered = new CompletableFuture<>();
-        member.requests.answerPeer(
-                new HttpRequest(request.method(), parts[0], query, headers, request.body(), "peer", "127.0.0.1:1", ""),
-                responder(answered));
+        member.services()
+                .answerPeer(
+                        new HttpRequest(
+                                request.method(), parts[0], query, headers, request.body(), "peer", "127.0.0.1:1", ""),
+                        responder(answered));
         return answered.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
@@ -271,7 +274,7 @@ final class WiredMember implements AutoCloseable {
 
     /** etcd's hash of the history. */
     int hash() throws Exception {
-        return member.state.keyValues().hashKv(0).hash();
+        return member.state().keyValues().hashKv(0).hash();
     }
 
     @Override

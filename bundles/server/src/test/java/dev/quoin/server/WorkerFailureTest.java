@@ -70,7 +70,7 @@ final class WorkerFailureTest {
         failOneCheckpoint(new IllegalStateException("injected"));
         Await.until("a checkpoint", () -> {
             assertThat(alone.fatal).isNotDone();
-            alone.member.loop().betweenApplies(alone.member.consensus.snapshots()::cutLog);
+            alone.member.loop().betweenApplies(alone.member.consensus().snapshots()::cutLog);
             alone.putAndWait("k", "v");
             return alone.disk.list(Path.of("/a/member/snap")).stream().anyMatch(name -> name.endsWith(".checkpoint"));
         });
@@ -78,7 +78,7 @@ final class WorkerFailureTest {
 
     @Test
     void aFailedCheckpointStopsAMemberWhoseStoreIsNotDurable() throws Exception {
-        ((MapStore) alone.member.state.store()).pretendNotDurable();
+        ((MapStore) alone.member.state().store()).pretendNotDurable();
         failOneCheckpoint(new IllegalStateException("injected"));
         assertThat(alone.fatal.get(60, TimeUnit.SECONDS)).hasMessage("injected");
     }
@@ -94,10 +94,10 @@ final class WorkerFailureTest {
         Path leftover = Path.of("/a/member/snap/0000000000000001-0000000000000001.snap.tmp");
         CompletableFuture<Boolean> failed = alone.stalling.failOneDeletion(leftover);
         alone.disk.create(leftover).close();
-        alone.member.consensus.snapshots().purgeSoon();
+        alone.member.consensus().snapshots().purgeSoon();
         failed.get(60, TimeUnit.SECONDS);
 
-        alone.member.consensus.snapshots().purgeSoon();
+        alone.member.consensus().snapshots().purgeSoon();
         Await.until("the second purge", () -> !alone.disk.exists(leftover));
         assertThat(alone.fatal).isNotDone();
     }
@@ -105,7 +105,7 @@ final class WorkerFailureTest {
     /** Asks for a checkpoint, and returns when its first scan of the store has thrown {@code failure}. */
     private void failOneCheckpoint(Throwable failure) throws Exception {
         CompletableFuture<Boolean> thrown = new CompletableFuture<>();
-        MapStore store = (MapStore) alone.member.state.store();
+        MapStore store = (MapStore) alone.member.state().store();
         store.wrapPins(pinned -> (BackendSnapshot) Proxy.newProxyInstance(
                 BackendSnapshot.class.getClassLoader(),
                 new Class<?>[] {BackendSnapshot.class},
@@ -116,7 +116,7 @@ final class WorkerFailureTest {
                     }
                     return method.invoke(pinned, arguments);
                 }));
-        alone.member.loop().betweenApplies(alone.member.consensus.snapshots()::cutLog);
+        alone.member.loop().betweenApplies(alone.member.consensus().snapshots()::cutLog);
         var unused = alone.put("k", "v");
         thrown.get(60, TimeUnit.SECONDS);
     }

@@ -129,7 +129,7 @@ public final class OpenedMember {
     }
 
     public AuthRequests auth() {
-        return member.requests.auth;
+        return member.services().auth().service();
     }
 
     public void start() {
@@ -156,25 +156,25 @@ public final class OpenedMember {
     }
 
     public long id() {
-        return member.headers.memberId();
+        return member.headers().memberId();
     }
 
     public long applied() {
-        return member.state.applied().get();
+        return member.state().applied().get();
     }
 
     public long revision() {
-        return member.state.keyValues().revision();
+        return member.state().keyValues().revision();
     }
 
     /** etcd's hash of the history since the last compaction. */
     public int hash() throws Exception {
-        return member.state.keyValues().hashKv(0).hash();
+        return member.state().keyValues().hashKv(0).hash();
     }
 
     /** The whole state as it would be sent to another member. */
     public BackendSnapshot pinned() throws IOException {
-        return member.state.store().pin();
+        return member.state().store().pin();
     }
 
     public KeyValueRequests keyValues() {
@@ -182,11 +182,11 @@ public final class OpenedMember {
     }
 
     public Optional<V2Requests> v2() {
-        return member.ready() ? Optional.of(member.requests.v2) : Optional.empty();
+        return member.ready() ? Optional.of(member.services().v2().service()) : Optional.empty();
     }
 
     public V2Store tree() {
-        return member.state.tree();
+        return member.state().tree();
     }
 
     public LeaseRequests leases() {
@@ -202,7 +202,7 @@ public final class OpenedMember {
         if (request.path().equals("/version")) {
             VersionHandler.handle(request, responder, Optional.of(member.versions()));
         } else {
-            member.requests.answerPeer(request, responder);
+            member.services().answerPeer(request, responder);
         }
     }
 
@@ -215,7 +215,7 @@ public final class OpenedMember {
     }
 
     public List<AlarmMember> alarms() {
-        return member.state.alarms().get(AlarmType.NONE);
+        return member.state().alarms().get(AlarmType.NONE);
     }
 
     /** Whether there is a key that begins so. */
@@ -223,7 +223,7 @@ public final class OpenedMember {
         ByteString from = ByteString.copyFromUtf8(prefix);
         ByteString to = ByteString.copyFromUtf8(prefix + (char) 127);
         try {
-            return member.state
+            return member.state()
                             .keyValues()
                             .range(from, to, 0, 0, RangeContent.COUNT)
                             .count()
@@ -235,7 +235,7 @@ public final class OpenedMember {
 
     /** Grows and shrinks with what is stored, physically. */
     public long storedBytes() {
-        return member.state.store().sizeOnDisk();
+        return member.state().store().sizeOnDisk();
     }
 
     @Override
@@ -246,22 +246,22 @@ public final class OpenedMember {
 
     /** How many leases there are. */
     public int leaseCount() {
-        return member.state.keyValues().lessor().leases().size();
+        return member.state().keyValues().lessor().leases().size();
     }
 
     public String clusterVersion() {
-        return member.state.membership().clusterVersion();
+        return member.state().membership().clusterVersion();
     }
 
     /** Where the members are reached, by id. */
     public Map<Long, List<String>> members() {
-        return member.state.membership().members().stream()
+        return member.state().membership().members().stream()
                 .collect(Collectors.toMap(ClusterMember::id, ClusterMember::peerUrls));
     }
 
     /** The members that vote, and those that do not. */
     public Set<Long> members(boolean learners) {
-        return member.state.membership().members().stream()
+        return member.state().membership().members().stream()
                 .filter(each -> each.learner() == learners)
                 .map(ClusterMember::id)
                 .collect(Collectors.toSet());

@@ -20,7 +20,7 @@ record ServedMember(EtcdServer server, Dispatcher requests, WatchRequests watche
 
     @Override
     public ResponseHeader header() {
-        return server.headers.at(server.state.keyValues().revision());
+        return server.headers().at(server.state().keyValues().revision());
     }
 
     @Override
@@ -55,6 +55,6 @@ record ServedMember(EtcdServer server, Dispatcher requests, WatchRequests watche
 
     @Override
     public CompatibilityLevel level() {
-        return server.level;
+        return server.level();
     }
 }

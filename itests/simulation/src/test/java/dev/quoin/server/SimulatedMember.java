@@ -112,20 +112,21 @@ public final class SimulatedMember implements AutoCloseable {
 
     /** The value of a key, or null. */
     public @Nullable String get(String key) throws Exception {
-        var found =
-                member.state.keyValues().range(ByteString.copyFromUtf8(key), null, 0, 0, RangeContent.KEYS_AND_VALUES);
+        var found = member.state()
+                .keyValues()
+                .range(ByteString.copyFromUtf8(key), null, 0, 0, RangeContent.KEYS_AND_VALUES);
         return found.keyValues().isEmpty()
                 ? null
                 : found.keyValues().get(0).getValue().toStringUtf8();
     }
 
     public long revision() {
-        return member.state.keyValues().revision();
+        return member.state().keyValues().revision();
     }
 
     /** etcd's hash of the history. */
     public int hash() throws Exception {
-        return member.state.keyValues().hashKv(0).hash();
+        return member.state().keyValues().hashKv(0).hash();
     }
 
     /** Completes when the member gives up. */

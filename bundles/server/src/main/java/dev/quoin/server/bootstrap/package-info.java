@@ -1,4 +1,6 @@
-/** Opens a data directory: bootstraps or joins a cluster, repairs the log, imports etcd's database. */
+/**
+ * This package opens a data directory. It bootstraps or joins a cluster, repairs the log, and imports etcd's database.
+ */
 @NullMarked
 package dev.quoin.server.bootstrap;
 

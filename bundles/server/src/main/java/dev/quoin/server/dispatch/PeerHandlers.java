@@ -2,22 +2,16 @@ package dev.quoin.server.dispatch;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
-import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
-import dev.quoin.server.proposal.CaughtUp;
 import dev.quoin.server.proposal.ReadIndexes;
-import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.service.cluster.MembersHandler;
-import dev.quoin.server.service.cluster.Promotions;
 import dev.quoin.server.service.lease.LeaseHandler;
 import dev.quoin.server.service.lease.RenewalBatches;
-import dev.quoin.server.service.lease.Renewals;
 import dev.quoin.server.service.maintenance.HashKvHandler;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /** Routes etcd's HTTP requests on the peer port, other than Raft's messages and {@code /version}. */
 public final class PeerHandlers {
@@ -34,18 +28,16 @@ public final class PeerHandlers {
 
     public PeerHandlers(
             Membership membership,
-            Promotions promotions,
-            Supplier<MvccStore> store,
-            CaughtUp caughtUp,
-            Renewals renewals,
+            MembersHandler members,
+            LeaseHandler leases,
+            HashKvHandler hashKv,
             ReadIndexes reads,
-            Workers workers,
             CompatibilityLevel level,
             long clusterId) {
         this.membership = membership;
-        this.members = new MembersHandler(membership, promotions, clusterId);
-        this.leases = new LeaseHandler(() -> store.get().lessor(), caughtUp, renewals, workers);
-        this.hashKv = new HashKvHandler(store, workers, level, clusterId);
+        this.members = members;
+        this.leases = leases;
+        this.hashKv = hashKv;
         this.reads = reads;
         this.level = level;
         this.clusterId = clusterId;

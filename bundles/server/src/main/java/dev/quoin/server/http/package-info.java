@@ -1,4 +1,7 @@
-/** The plain HTTP pages of a member: version, health, and the members page of the peer port. */
+/**
+ * This package serves the HTTP pages that belong to no service: the version, the health probes, the debug variables,
+ * and the pages on which other Quoin members ask about this one.
+ */
 @NullMarked
 package dev.quoin.server.http;
 

@@ -1,4 +1,7 @@
-/** The member's side of the peer transport: messages out and in, snapshots out and in. */
+/**
+ * This package connects the member to the peer transport, through which it sends and receives Raft messages and
+ * snapshots.
+ */
 @NullMarked
 package dev.quoin.server.peers;
 

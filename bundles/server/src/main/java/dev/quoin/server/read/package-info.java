@@ -1,5 +1,5 @@
 /**
- * Responses that list keys, in bounded memory.
+ * This package builds the responses that list keys, in bounded memory.
  *
  * <p>A {@link dev.quoin.server.read.LazyResponse} says what to read, at pinned revisions. A
  * {@link dev.quoin.server.read.Delivery} reads it on the reader pool. While the client's reply grants memory, what is read is

@@ -1,4 +1,4 @@
-/** Takes, sends, receives and installs snapshots and checkpoints. */
+/** This package takes, sends, receives and installs snapshots and checkpoints. */
 @NullMarked
 package dev.quoin.server.snapshot;
 

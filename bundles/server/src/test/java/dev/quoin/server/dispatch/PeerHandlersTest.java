@@ -22,10 +22,13 @@ import dev.quoin.server.proposal.LeaderCalls;
 import dev.quoin.server.proposal.ReadIndexes;
 import dev.quoin.server.proposal.RequestIds;
 import dev.quoin.server.proposal.Workers;
+import dev.quoin.server.service.cluster.MembersHandler;
 import dev.quoin.server.service.cluster.Promotions;
 import dev.quoin.server.service.lease.LeaseCheckpoints;
+import dev.quoin.server.service.lease.LeaseHandler;
 import dev.quoin.server.service.lease.LessorTerm;
 import dev.quoin.server.service.lease.Renewals;
+import dev.quoin.server.service.maintenance.HashKvHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -249,20 +252,25 @@ class PeerHandlersTest {
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
         Reconfiguration rules = new Reconfiguration(
                 false, members.membership, new Connections(ScriptedLoop.ID, proposing.peers, clock));
+        Workers workers = new Workers(executors);
+        Promotions promotions = new Promotions(
+                scripted.loop, members.membership, rules, proposing.proposals, leader, new CountedMeters());
+        Renewals renewals = new Renewals(
+                () -> state.keyValues.lessor(),
+                primacy,
+                reads,
+                new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals, false),
+                clock);
         return new PeerHandlers(
                 members.membership,
-                new Promotions(
-                        scripted.loop, members.membership, rules, proposing.proposals, leader, new CountedMeters()),
-                () -> state.keyValues,
-                new CaughtUp(scripted.loop, applied, ticker),
-                new Renewals(
+                new MembersHandler(members.membership, promotions, CLUSTER),
+                new LeaseHandler(
                         () -> state.keyValues.lessor(),
-                        primacy,
-                        reads,
-                        new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals, false),
-                        clock),
+                        new CaughtUp(scripted.loop, applied, ticker),
+                        renewals,
+                        workers),
+                new HashKvHandler(() -> state.keyValues, workers, level, CLUSTER),
                 reads,
-                new Workers(executors),
                 level,
                 CLUSTER);
     }

@@ -1,0 +1,167 @@
+package dev.quoin.server;
+
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.server.access.policy.Authorizer;
+import dev.quoin.server.apply.SlowRequests;
+import dev.quoin.server.apply.TxnApplier;
+import dev.quoin.server.dispatch.MemberRequests;
+import dev.quoin.server.dispatch.PeerHandlers;
+import dev.quoin.server.http.QuoinHandlers;
+import dev.quoin.server.membership.Version;
+import dev.quoin.server.peers.AppendTraffic;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
+import dev.quoin.server.service.auth.AuthModule;
+import dev.quoin.server.service.cluster.ClusterModule;
+import dev.quoin.server.service.cluster.PeerAuthorization;
+import dev.quoin.server.service.kv.KvModule;
+import dev.quoin.server.service.lease.LeaseModule;
+import dev.quoin.server.service.lease.RenewalBatches;
+import dev.quoin.server.service.maintenance.MaintenanceModule;
+import dev.quoin.server.service.v2.V2Module;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Connects a member's services to each other and to their callers, and starts and stops them in order. */
+final class Services {
+
+    private final MemberContext member;
+    private final RequestPipeline pipeline;
+    private final ClusterModule cluster;
+    private final AuthModule auth;
+    private final KvModule kv;
+    private final LeaseModule leases;
+    private final V2Module v2;
+    private final MaintenanceModule maintenance;
+    private final MemberRequests requests;
+    private final PeerHandlers peerHandlers;
+    private final QuoinHandlers quoinHandlers;
+
+    Services(MemberContext member, ReplicatedState state, TxnApplier txns, SlowRequests slow, AppendTraffic traffic) {
+        this.member = member;
+        Authorizer authorizer = state.authorizer();
+        Predicate<Version> allowed = version -> state.checks().allowsClusterVersion(version, state.tree());
+
+        pipeline = new RequestPipeline(member, authorizer);
+        cluster = new ClusterModule(member, pipeline, allowed);
+        auth = new AuthModule(member, pipeline, authorizer, cluster.protocols());
+        kv = new KvModule(member, pipeline, txns, slow);
+        leases = new LeaseModule(member, pipeline, cluster.protocols());
+        v2 = new V2Module(member, pipeline, traffic);
+        maintenance = new MaintenanceModule(member, pipeline, cluster, state.hashes(), authorizer.store());
+
+        requests = new MemberRequests(
+                auth.filter(),
+                kv.keyValues(),
+                leases.service(),
+                kv.watches(),
+                new ConcurrentHashMap<>(),
+                cluster.service(),
+                maintenance.service(),
+                auth.service(),
+                v2.service(),
+                member.level(),
+                pipeline.timer()::now);
+        peerHandlers = new PeerHandlers(
+                member.membership(),
+                cluster.peerHandler(),
+                leases.peerHandler(),
+                maintenance.peerHandler(),
+                pipeline.reads(),
+                member.level(),
+                member.clusterId());
+        quoinHandlers = new QuoinHandlers(state.hashes(), state::store, pipeline.conditions(), member.clusterId());
+    }
+
+    /** Schedules the periodic tasks of all services; {@code ready} tells whether the member serves clients yet. */
+    void start(BooleanSupplier ready) {
+        pipeline.start();
+        leases.start();
+        v2.start();
+        auth.start();
+        cluster.start();
+        maintenance.start(ready);
+        kv.scheduleCompaction(member.options().compaction());
+    }
+
+    /** Answers another member's HTTP request. Runs on an event loop. */
+    void answerPeer(HttpRequest request, HttpResponder responder) {
+        if (request.path().startsWith(QuoinHandlers.PATH) && !request.path().equals(RenewalBatches.PATH)) {
+            quoinHandlers.handle(request, responder);
+        } else {
+            PeerAuthorization.check(auth.service(), request, responder, () -> peerHandlers.handle(request, responder));
+        }
+    }
+
+    /** Repeats the requests that a former leader will not answer, or that a new one could not answer yet. */
+    void leaderChanged() {
+        pipeline.reads().leaderChanged();
+        leases.leaderChanged();
+        pipeline.leader().leaderChanged();
+    }
+
+    /** Refuses requests for data from now on, and transfers leadership if this member has it. */
+    void fence() {
+        pipeline.guard().fence();
+        v2.service().refuse(EtcdError.CORRUPT);
+        kv.watches().stopped();
+        cluster.transfers().away(() -> {});
+    }
+
+    /** Refuses new requests, stops the timer, ends the watch streams, and fails waiting reads and calls to the leader. */
+    void stop() {
+        pipeline.guard().stop();
+        pipeline.timer().close();
+        pipeline.proposals().close();
+        v2.service().refuse(EtcdError.STOPPED);
+        kv.watches().stopped();
+        pipeline.reads().stopped();
+        pipeline.leader().stopped();
+        leases.stop();
+        cluster.transfers().stopped();
+    }
+
+    /** Fails the pending proposals, whose outcome is unknown, and closes the pools. Call it after the executors have stopped. */
+    void close() {
+        pipeline.proposals().stopped();
+        member.applied().close();
+        auth.close();
+        cluster.close();
+        pipeline.workers().close();
+    }
+
+    RequestPipeline pipeline() {
+        return pipeline;
+    }
+
+    ClusterModule cluster() {
+        return cluster;
+    }
+
+    AuthModule auth() {
+        return auth;
+    }
+
+    KvModule kv() {
+        return kv;
+    }
+
+    LeaseModule leases() {
+        return leases;
+    }
+
+    V2Module v2() {
+        return v2;
+    }
+
+    MaintenanceModule maintenance() {
+        return maintenance;
+    }
+
+    MemberRequests requests() {
+        return requests;
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quoin.server.service.auth;
+
+import dev.quoin.server.access.AuthorizationFilter;
+import dev.quoin.server.access.FilterSettings;
+import dev.quoin.server.access.policy.Authorizer;
+import dev.quoin.server.concurrent.MemberExecutors.Timer;
+import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.membership.ProtocolVersions;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
+
+/** Builds the Auth service and the filter that authorizes client requests. */
+public final class AuthModule {
+
+    private static final long KEY_RELOAD_MILLIS = 1_000;
+
+    private final Authorizer authorizer;
+    private final Timer timer;
+    private final AuthorizationFilter filter;
+    private final AuthCalls service;
+
+    public AuthModule(
+            MemberContext member, RequestPipeline pipeline, Authorizer authorizer, ProtocolVersions protocols) {
+        this.authorizer = authorizer;
+        timer = pipeline.timer();
+        MemberDependencies dependencies = member.dependencies();
+        filter = new AuthorizationFilter(
+                authorizer,
+                pipeline.reads(),
+                member.applied()::get,
+                dependencies.filters(),
+                new FilterSettings(member::keyValues),
+                dependencies.executors(),
+                member.meters());
+        service = new AuthCalls(
+                authorizer,
+                filter,
+                pipeline.guard(),
+                pipeline.proposals(),
+                pipeline.entries(),
+                protocols,
+                pipeline.reads(),
+                member::header,
+                member.level(),
+                dependencies.executors());
+    }
+
+    /** Schedules the reloading of the JWT keys or, with simple tokens, the check of which token form the peers accept. */
+    public void start() {
+        if (authorizer.store().signsTokens()) {
+            timer.every(KEY_RELOAD_MILLIS, filter::reloadKeys);
+        } else {
+            timer.every(RequestPipeline.POLL_MILLIS, service::pollPeers);
+        }
+    }
+
+    /** Closes the thread pools that check passwords and tokens. */
+    public void close() {
+        service.close();
+        filter.close();
+    }
+
+    public AuthorizationFilter filter() {
+        return filter;
+    }
+
+    public AuthCalls service() {
+        return service;
+    }
+}

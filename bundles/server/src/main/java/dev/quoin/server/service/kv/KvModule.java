@@ -1,0 +1,50 @@
+package dev.quoin.server.service.kv;
+
+import dev.quoin.server.apply.SlowRequests;
+import dev.quoin.server.apply.TxnApplier;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
+
+/** Builds the KV and Watch services, and runs automatic compaction. */
+public final class KvModule {
+
+    private final KeyValues keyValues;
+    private final Watches watches;
+    private final AutoCompaction autoCompaction;
+
+    public KvModule(MemberContext member, RequestPipeline pipeline, TxnApplier txns, SlowRequests slow) {
+        keyValues = new KeyValues(
+                member::keyValues,
+                pipeline.proposals(),
+                pipeline.reads(),
+                pipeline.guard(),
+                member.headers(),
+                txns,
+                pipeline.quotaCheck(),
+                pipeline.workers(),
+                slow);
+        watches = new Watches(member.current()::watch, pipeline.guard());
+        autoCompaction = new AutoCompaction(
+                pipeline.timer(),
+                retention -> new Compactor(
+                        retention,
+                        member.loop(),
+                        () -> member.keyValues().revision(),
+                        pipeline.proposals(),
+                        member.clock()));
+    }
+
+    /** Schedules automatic compaction with these settings, which replace any earlier ones. */
+    public void scheduleCompaction(MemberOptions.Compaction settings) {
+        autoCompaction.configure(settings.mode(), settings.retention());
+    }
+
+    public KeyValues keyValues() {
+        return keyValues;
+    }
+
+    public Watches watches() {
+        return watches;
+    }
+}
