@@ -106,6 +106,7 @@
     <!-- Tests with this tag run with -Dfull, or when -Dtest names them. -->
     <excludedGroups>long</excludedGroups>
     <test.heap>-Xmx512m</test.heap>
+    <test.agent/>
 
     <!-- After package, so that a plain build makes only the Javadoc that goes into the archive. -->
     <javadoc.phase>verify</javadoc.phase>
@@ -607,7 +608,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${test.compiler} ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</argLine>
+          <argLine>${test.agent} ${test.compiler} ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- A test that copies the distribution leaves no training run behind. -->
@@ -757,6 +758,26 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         <test.compiler>-XX:+TieredCompilation</test.compiler>
         <excludedGroups/>
       </properties>
+    </profile>
+    <!-- For itests/coverage, which fetches the agent: JaCoCo in the tests' JVMs, and in the members that they start. -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <coverage.directory>${maven.multiModuleProjectDirectory}/target/coverage</coverage.directory>
+        <test.agent>-javaagent:${coverage.directory}/org.jacoco.agent-runtime.jar=destfile=${coverage.directory}/jacoco.exec,includes=dev.quoin.*,excludes=dev.quoin.rpc.*</test.agent>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <QUOIN_TEST_AGENTS>${test.agent} -javaagent:${maven.multiModuleProjectDirectory}/itests/support/target/itests.support-${project.version}.jar</QUOIN_TEST_AGENTS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Warnings that the compiler of Java 17 does not have. -->
     <profile>

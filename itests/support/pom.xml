@@ -61,6 +61,9 @@
         <configuration>
           <archive combine.self="override">
             <addMavenDescriptor>false</addMavenDescriptor>
+            <manifestEntries>
+              <Premain-Class>dev.quoin.itests.support.CoverageDumps</Premain-Class>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>

@@ -10,6 +10,9 @@ public final class Starts {
     /** Where the files go. Nothing is recorded without it. */
     private static final @Nullable String DIRECTORY = System.getenv("QUOIN_TEST_STARTS");
 
+    /** The options that measure coverage in a process. The Maven profile {@code coverage} sets them. */
+    private static final @Nullable String AGENTS = System.getenv("QUOIN_TEST_AGENTS");
+
     private Starts() {}
 
     /** Call it when the command's environment is complete. {@link Program} and {@link Server} do. */
@@ -19,6 +22,9 @@ public final class Starts {
             append(command, "QUOIN_JAVA_OPTS", option);
             // Any log option replaces this default of bin/etcdctl, which keeps the JVM's warnings out of its output.
             append(command, "QUOIN_ETCDCTL_OPTS", "-Xlog:disable " + option);
+        }
+        if (AGENTS != null) {
+            append(command, "QUOIN_JAVA_OPTS", AGENTS);
         }
         return command;
     }
