@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * online, so unlike in etcd it does not delay the start.
  */
 @Component(
+        // Component names are released, so this one does not follow the package.
+        name = "dev.quoin.server.background.StartupDefragmentation",
         service = {},
         configurationPid = "dev.quoin.member" + SettingsCheck.EFFECTIVE)
 public final class StartupDefragmentation {
