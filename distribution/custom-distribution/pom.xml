@@ -36,7 +36,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The distribution to take from. -->
+    <!-- The distribution to take from. It must not be older than this pom, whose options it has to know. -->
     <quoin.version>1.0.0</quoin.version>
     <!-- Names of features, separated by commas; see features/feature.xml of a distribution. -->
     <quoin.features>quoin</quoin.features>

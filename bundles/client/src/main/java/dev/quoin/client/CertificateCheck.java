@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** A check of the client's own certificate, which is repeated when the certificate is rotated. */
+/**
+ * A callback with which an application can reject the certificate that its own client presents to servers. Implement
+ * {@link #check}, and pass the result of {@link #tlsFromFiles} to {@link ClientBuilder#tls(ClientTls)}.
+ */
 @FunctionalInterface
 public interface CertificateCheck {
     /**

@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface AuditLog {
     /**
-     * Adds a record.
+     * Adds a record, which is written in the background. It is dropped if too many records are waiting to be written.
      *
      * @param user the caller, or the empty string where none was identified
      * @param action the name of the RPC, such as {@code Put}

@@ -47,7 +47,10 @@ public interface AuthStore extends AutoCloseable {
     /** Returns whether tokens are signed, so that a new one must pass {@link #verify} before it is identified. */
     boolean signsTokens();
 
-    /** Checks a token's signature and remembers a valid one. This method blocks. */
+    /**
+     * Checks a token's signature, so that {@link #identify} recognizes the token if it is valid. An invalid token causes
+     * no exception, and stays unknown. This method blocks.
+     */
     void verify(String token);
 
     /** Reads the signing keys again, and uses them if they have changed. This method blocks. */

@@ -24,7 +24,8 @@ public interface RequestFilter {
 
     /**
      * Service property, {@code true} or {@code false} (the default): whether {@code LeaseKeepAlive}, {@code LeaseRevoke}, {@code
-     * DeleteRange}, {@code Compact} and transactions whose only operations are deletes pass without waiting for the filter.
+     * DeleteRange}, {@code Compact} and transactions whose only operations are deletes bypass the filter.
+     * If so, the filter never sees these requests, and they do not wait while it is absent.
      */
     String SKIP_ESSENTIAL = "quoin.filter.skip-essential";
 

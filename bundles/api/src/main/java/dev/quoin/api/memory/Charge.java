@@ -25,7 +25,7 @@ public final class Charge implements AutoCloseable {
     public enum Work {
         /** A read, or any call that has not been classified. */
         READ,
-        /** A read of a single key. */
+        /** A read of a single key. Its large responses have their own share, apart from those of other reads. */
         KEY_READ,
         /** A call that changes the store, a lease or the cluster. */
         WRITE,

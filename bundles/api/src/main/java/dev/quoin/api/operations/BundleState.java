@@ -13,7 +13,7 @@ public record BundleState(String name, String version, Condition condition, Stri
 
     /** The conditions that an installed bundle can be in. */
     public enum Condition {
-        /** The bundle is started, and none of its components is waiting for another. */
+        /** The bundle is started, and none of its components lacks a service or has failed. */
         RUNNING,
         /** The bundle is started, but one of its components is waiting for a missing service or has failed. */
         WAITING,

@@ -38,7 +38,7 @@ public interface Operations {
      */
     List<FeatureState> features();
 
-    /** Returns the storage engines that are installed, by name. */
+    /** Returns the storage engines that are installed, ordered by name. */
     List<InstalledBackend> backends();
 
     /** Starts a bundle that is stopped. */

@@ -32,7 +32,8 @@ public interface SnapshotCargo extends AutoCloseable {
     void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException;
 
     /**
-     * Releases the store snapshot that this transfer reads. The transport calls this once, on a thread that may block.
+     * Releases the store snapshot that this transfer reads. The transport calls this once, on a transfer thread, which
+     * may block. If no such thread is available, it calls this within {@link PeerTransport#sendSnapshot}.
      */
     @Override
     void close();

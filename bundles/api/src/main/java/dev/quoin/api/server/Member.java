@@ -113,7 +113,7 @@ public interface Member {
         throw new MemberException(EtcdError.STOPPED);
     }
 
-    /** Returns the request filters that are registered, expected or required, by bundle and name. */
+    /** Returns the request filters that are registered, expected or required, sorted by bundle and then by name. */
     default List<FilterState> filters() {
         return List.of();
     }
