@@ -10,6 +10,7 @@ import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.mvcc.values.ValueRing;
+import dev.quoin.mvcc.work.Workers;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -45,6 +46,18 @@ final class TestStores {
 
     static KeyValueStore open(StateStore store, MvccOptions options) throws BackendException {
         return open(store, options, 4);
+    }
+
+    static KeyValueStore open(StateStore store, Workers workers, Recovery.Sources sources) throws BackendException {
+        return KeyValueStore.open(
+                store,
+                options(false),
+                CLOCK,
+                Meters.NONE,
+                new ValueRing(1024, 4),
+                new ValueRing(1024, 2),
+                workers,
+                sources);
     }
 
     private static KeyValueStore open(StateStore store, MvccOptions options, int slabs) throws BackendException {
