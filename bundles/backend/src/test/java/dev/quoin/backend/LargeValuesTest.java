@@ -82,6 +82,27 @@ class LargeValuesTest extends ThreeEngines {
         }
     }
 
+    @Test
+    void aMissingRecordOrOneOfAnotherLengthIsDetected() throws Exception {
+        xodus.valueBytesMax = LIMIT;
+        try (StateStore store = active(new LocalDisk(), "").open(root)) {
+            Transactions.put(store, "x".repeat(5 * LIMIT));
+            store.commit(Durability.SYNCED);
+            var pieces = xodus.stored(root.resolve("backend/xodus-1"))
+                    .of(Bucket.LOCAL)
+                    .tailMap(new byte[] {(byte) 0xff});
+            assertThat(pieces).hasSize(7);
+            for (byte[] key : List.copyOf(pieces.keySet())) {
+                byte[] intact = pieces.remove(key);
+                assertThatThrownBy(() -> Transactions.get(store)).isInstanceOf(CorruptRecordException.class);
+                pieces.put(key, new byte[intact.length + 1]);
+                assertThatThrownBy(() -> Transactions.get(store)).isInstanceOf(CorruptRecordException.class);
+                pieces.put(key, intact);
+            }
+            assertThat(Transactions.get(store)).isEqualTo("x".repeat(5 * LIMIT));
+        }
+    }
+
     private void write(StateStore store, Random random) throws BackendException {
         for (int i = 0; i < 100; i++) {
             Bucket bucket = BUCKETS.get(random.nextInt(BUCKETS.size()));

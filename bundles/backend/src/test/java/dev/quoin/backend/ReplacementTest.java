@@ -127,6 +127,22 @@ class ReplacementTest {
     }
 
     @Test
+    void refusesASecondStoreASecondReplacementAndActivatingTheWrongStore() throws Exception {
+        ActiveStore active = active();
+        try (StateStore open = active.open(root);
+                StateStore next = active.openNext(root)) {
+            put(next, "new");
+            assertThatThrownBy(() -> active.open(root)).hasMessageContaining("already open");
+            assertThatThrownBy(() -> active.openNext(root)).hasMessageContaining("already being replaced");
+            assertThatThrownBy(() -> active.activate(open)).hasMessageContaining("not the next store");
+            active.activate(next);
+        }
+        try (StateStore again = active.open(root)) {
+            assertThat(get(again)).isEqualTo("new");
+        }
+    }
+
+    @Test
     void aStoreThatIsBeingReplacedIsNotDefragmented() throws Exception {
         ActiveStore active = active();
         try (StateStore open = active.open(root);

@@ -1,6 +1,7 @@
 package dev.quoin.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
@@ -39,6 +40,26 @@ class SnapshotCopyTest {
             from.apply(new Revisions(), Durability.SYNCED);
             assertThat(batchesOfCopy(from, 8 << 10)).isEqualTo(8);
             assertThat(batchesOfCopy(from, 32 << 10)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aCopyFailsIfTheTargetChangesARecord() throws Exception {
+        Path target = directory.resolve("to");
+        try (Backend from = engine.open(directory.resolve("from"));
+                Backend to = engine.open(target)) {
+            from.apply(new Revisions(), Durability.SYNCED);
+            // The copy has two batches. The first record is damaged before the second batch.
+            engine.trouble = () -> {
+                if (engine.stored(target).count(Bucket.KEY) > 0) {
+                    engine.damage(target, Bucket.KEY, new byte[Integer.BYTES]);
+                }
+            };
+            try (BackendSnapshot all = from.snapshot()) {
+                assertThatThrownBy(() -> new SnapshotCopy(IGNORED).copy(all, to))
+                        .isInstanceOf(BackendException.class)
+                        .hasMessageContaining("the copy differs from the store");
+            }
         }
     }
 

@@ -116,6 +116,34 @@ class TeeQueueTest {
         }
     }
 
+    @Test
+    void tellsTheCopierWhenTheFileIsTruncated() throws IOException {
+        Path file = directory.resolve("spill");
+        try (TeeQueue queue = new TeeQueue(new LocalDisk(), file, 0)) {
+            queue.add(batch(new Random(1), new Pairs()));
+            Files.write(file, new byte[1]);
+            assertThatThrownBy(queue::poll).isInstanceOf(BackendException.class).hasMessageContaining("cannot read");
+        }
+    }
+
+    @Test
+    void spillsAppendedRecords() throws BackendException {
+        byte[] key = {1};
+        byte[] value = {2, 3};
+        WriteBuffer batch = new WriteBuffer();
+        batch.append(Bucket.KEY, key, value);
+        batch.endTransaction();
+        try (TeeQueue queue = new TeeQueue(new LocalDisk(), directory.resolve("spill"), 0);
+                Backend target = new HeapEngine("memory", false).open(directory.resolve("target"))) {
+            queue.add(batch);
+            assertThat(directory.resolve("spill")).isNotEmptyFile();
+            target.apply(queue.poll(), Durability.BUFFERED);
+            try (BackendSnapshot copied = target.snapshot()) {
+                assertThat(copied.get(Bucket.KEY, key)).isEqualTo(RecordChecksum.add(Bucket.KEY, key, value));
+            }
+        }
+    }
+
     /** A disk that counts what was written to new files and not synced. */
     private static final class UnsyncedBytes extends ForwardingDisk {
         private long written;
