@@ -203,6 +203,16 @@ class TxnApplierTest {
         assertThat(response.getHeader().getRaftTerm()).isEqualTo(2);
     }
 
+    @Test
+    void writesNothingIfAPutKeepsTheValueOfAMissingKey() throws Exception {
+        long revision = state.keyValues.revision();
+        RequestOp.Builder keeping = put("missing", "");
+        keeping.getRequestPutBuilder().setIgnoreValue(true);
+        assertThatThrownBy(() -> apply(txn(put("x", "v"), keeping))).hasMessage(EtcdError.KEY_NOT_FOUND.text());
+        assertThat(state.get("x")).isEmpty();
+        assertThat(state.keyValues.revision()).isEqualTo(revision);
+    }
+
     private TxnResponse apply(TxnRequest request) throws Exception {
         StoreTxn txn = state.store.begin();
         try {

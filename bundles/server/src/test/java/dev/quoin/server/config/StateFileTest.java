@@ -125,6 +125,24 @@ class StateFileTest {
         assertThat(file.read()).isEqualTo(written);
     }
 
+    @Test
+    void refusesADamagedMarkerThatIsTheOnlyRecordOfLostEntries() throws Exception {
+        write("owed", "acknowledged to ind");
+        assertThatThrownBy(() -> file.update(state -> HEALTHY))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("unknown which entries this member has lost");
+        assertThat(text("owed")).isEqualTo("acknowledged to ind");
+    }
+
+    @Test
+    void theFenceAndTheLostEntriesOutliveADeletion() throws Exception {
+        file.update(state -> TROUBLED);
+        file.delete();
+        assertThat(disk.exists(STATE)).isFalse();
+        assertThat(file.read().fence()).isEqualTo(TROUBLED.fence());
+        assertThat(file.read().lostEntries()).isEqualTo(LOST);
+    }
+
     private interface Check {
         void of(CrashableDisk after) throws IOException;
     }

@@ -114,6 +114,69 @@ class AuthorizerTest {
         }
     }
 
+    @Test
+    void aTransactionsResponseIsWithheldOnlyIfItsReadPermissionWasRevoked() throws Exception {
+        withReader((state, store, authorizer) -> {
+            InternalRaftRequest entry = readersEntry(store, "txn { success { request_range { key: 'a' } } }");
+            apply(state, store, "auth_role_add { name: 'other' }");
+            assertThat(authorizer.responseRefusal(entry)).isNull();
+            apply(state, store, "auth_user_revoke_role { name: 'reader' role: 'reads' }");
+            assertThat(authorizer.responseRefusal(entry)).hasMessage(EtcdError.PERMISSION_DENIED.text());
+        });
+    }
+
+    @Test
+    void aLoggedRangeNeedsPermissionForAllOfItsKeys() throws Exception {
+        withReader((state, store, authorizer) -> {
+            assertThat(authorizer.refusalAtApply(readersEntry(store, "range { key: 'a' }")))
+                    .isNull();
+            assertThat(authorizer.refusalAtApply(readersEntry(store, "range { key: 'a' range_end: 'c' }")))
+                    .hasMessage(EtcdError.PERMISSION_DENIED.text());
+        });
+    }
+
+    @Test
+    void onlyRootReadsOtherUsersAndTheirRoles() throws Exception {
+        withReader((state, store, authorizer) -> {
+            for (String name : List.of("root", "reader")) {
+                Caller caller = new Caller("", name);
+                assertThat(authorizer.refusal(store.state(), caller, access -> access.user("reader")))
+                        .isNull();
+                assertThat(authorizer.refusal(store.state(), caller, access -> access.role("reads")))
+                        .isNull();
+            }
+            assertThat(authorizer.refusal(store.state(), USER, access -> access.user("reader")))
+                    .hasMessage(EtcdError.PERMISSION_DENIED.text());
+            assertThat(authorizer.refusal(store.state(), USER, access -> access.role("reads")))
+                    .hasMessage(EtcdError.PERMISSION_DENIED.text());
+        });
+    }
+
+    private interface Scenario {
+        void run(KeyValueState state, AuthStore store, Authorizer authorizer) throws Exception;
+    }
+
+    /** Runs a scenario with the user "reader", whose role "reads" may only read the key "a". */
+    private void withReader(Scenario scenario) throws Exception {
+        random = new Random(0);
+        ManualClock clock = new ManualClock();
+        try (KeyValueState state = new KeyValueState(clock);
+                AuthStore store = new BucketAuthStores(clock).open(state.store, AuthOptions.DEFAULTS)) {
+            setUp(state, store);
+            apply(state, store, "auth_user_add { name: 'reader' options { no_password: true } }");
+            apply(state, store, "auth_role_add { name: 'reads' }");
+            apply(state, store, "auth_role_grant_permission { name: 'reads' perm { key: 'a' } }");
+            apply(state, store, "auth_user_grant_role { user: 'reader' role: 'reads' }");
+            scenario.run(state, store, new Authorizer(store, () -> state.keyValues.lessor(), true, level -> true));
+        }
+    }
+
+    private static InternalRaftRequest readersEntry(AuthStore store, String request) throws Exception {
+        String header =
+                "header { username: 'reader' auth_revision: " + store.state().revision() + " } ";
+        return TextFormat.parse(header + request, InternalRaftRequest.class);
+    }
+
     /** The refusal of an administrator's revocation that is proposed before a change and applied after it. */
     private MemberException revocationAfter(String change, CompatibilityLevel version) throws Exception {
         random = new Random(0);

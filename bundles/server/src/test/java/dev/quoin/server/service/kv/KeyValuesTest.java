@@ -3,6 +3,7 @@ package dev.quoin.server.service.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
@@ -10,6 +11,8 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.CompactionRequest;
+import dev.quoin.rpc.etcdserverpb.CompactionResponse;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
@@ -48,6 +51,8 @@ import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.read.Listing;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -236,6 +241,51 @@ class KeyValuesTest {
         guard.stop();
         assertThat(put().failure()).isEqualTo(EtcdError.STOPPED.text());
         assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void aFencedMemberNeitherReadsNorCompacts() throws Exception {
+        guard.fence();
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(PUT.getKey())
+                .setSerializable(true)
+                .build();
+        RecordedReply<RangeResponse> range = new RecordedReply<>();
+        keyValues.range(request, range);
+        RecordedReply<Pieces<RangeStreamResponse>> stream = new RecordedReply<>();
+        keyValues.rangeStream(request, stream);
+        RecordedReply<CompactionResponse> compaction = new RecordedReply<>();
+        keyValues.compact(Caller.ANONYMOUS, CompactionRequest.getDefaultInstance(), compaction);
+        assertThat(List.of(range.failure(), stream.failure(), compaction.failure()))
+                .containsOnly(EtcdError.CORRUPT.text());
+        assertThat(range.response()).isNull();
+        assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void answersAPhysicalCompactionWhoseStoreIsClosed() throws Exception {
+        assertThat(compactionFailure(new BackendException("closed"))).isEqualTo(EtcdError.STOPPED.text());
+    }
+
+    @Test
+    void answersAPhysicalCompactionThatFailsUnexpectedly() throws Exception {
+        assertThat(compactionFailure(new IllegalStateException("unexpected")))
+                .isEqualTo("etcdserver: compaction failed; see the member's log");
+    }
+
+    private String compactionFailure(Exception cause) throws Exception {
+        RecordedReply<CompactionResponse> answer = new RecordedReply<>();
+        keyValues.compact(
+                Caller.ANONYMOUS,
+                CompactionRequest.newBuilder().setRevision(1).setPhysical(true).build(),
+                answer);
+        CompletableFuture<Void> physical = new CompletableFuture<>();
+        proposals.answer(
+                scripted.proposed().get(0).getHeader().getID(),
+                new Outcome(CompactionResponse.getDefaultInstance(), null, physical));
+        assertThat(answer.answered()).isFalse();
+        physical.completeExceptionally(new CompletionException(cause));
+        return answer.failure();
     }
 
     private RecordedReply<PutResponse> put() {
