@@ -21,6 +21,7 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -367,6 +368,19 @@ class AppliedEntriesTest {
             assertThatThrownBy(() -> member.applier.apply(List.of(log.entry(request))))
                     .isInstanceOf(UnknownEntryException.class)
                     .hasMessageContaining(form + "(" + field.getNumber() + ")");
+        }
+    }
+
+    @Test
+    void beforeAFailedEntryAreRecordedAsAppliedSoThatARestartDoesNotRepeatThem() throws Exception {
+        Entry put = log.entry(put("a"));
+        Entry unknown =
+                log.entry(InternalRaftRequest.newBuilder().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
+        try (Member member = new Member(CompatibilityLevel.V3_5, null)) {
+            assertThatThrownBy(() -> member.applier.apply(List.of(put, unknown)))
+                    .isInstanceOf(UnknownEntryException.class);
+            assertThat(member.state.keyValues.revision()).isEqualTo(2);
+            assertThat(ConsistentIndex.read(member.state.store)).isEqualTo(put.index());
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies committed entries in groups: each group is one transaction of the store, with the consistent index in it, and its
@@ -179,6 +180,7 @@ public final class EntryApplier implements Applier {
 
     private void applyGroup(List<Entry> entries, int from, int to) throws IOException, UnknownEntryException {
         Entry last = entries.get(to - 1);
+        Entry completed = null;
         StoreTxn txn = store.get().begin();
         slow.entryBegins();
         try {
@@ -189,17 +191,14 @@ public final class EntryApplier implements Applier {
             for (int i = from; i < to; i++) {
                 Entry entry = entries.get(i);
                 applyEntry(txn, entry);
+                completed = entry;
                 // Up to the consistent index the store is ahead of the entry, so its hash is not the entry's.
                 if (entry.index() > consistentIndex.get()) {
                     hashes.applied(entry.index());
                 }
             }
-            if (last.index() > consistentIndex.get()) {
-                v2.savePosition(txn);
-            }
-            consistentIndex.advance(txn, last.index(), last.term(), confChanges.confState());
         } finally {
-            txn.end();
+            end(txn, completed);
         }
         if (begun != NO_TERM) {
             events.termBegan(begun);
@@ -210,6 +209,21 @@ public final class EntryApplier implements Applier {
             answers.get(i).run();
         }
         answers.clear();
+    }
+
+    /**
+     * Ends a transaction with the index of its last completed entry. There is no rollback, so the index is also needed if a later
+     * entry has failed: the next start would otherwise apply the completed entries a second time.
+     */
+    private void end(StoreTxn txn, @Nullable Entry completed) {
+        try {
+            if (completed != null && completed.index() > consistentIndex.get()) {
+                v2.savePosition(txn);
+                consistentIndex.advance(txn, completed.index(), completed.term(), confChanges.confState());
+            }
+        } finally {
+            txn.end();
+        }
     }
 
     private void applyEntry(StoreTxn txn, Entry entry) throws IOException, UnknownEntryException {

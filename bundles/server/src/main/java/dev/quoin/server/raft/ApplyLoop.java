@@ -108,8 +108,10 @@ public final class ApplyLoop {
                 task.run();
             } finally {
                 applying.unlock();
-                queued.decrementAndGet();
             }
+            // A task that has failed stays counted, so that tryApply applies no later entry before the member has
+            // stopped.
+            queued.decrementAndGet();
         });
     }
 

@@ -63,7 +63,7 @@ class StorageFailureTest {
     }
 
     @Test
-    void queuedEntriesAreNotAppliedAfterOneThatFailed() {
+    void entriesAreNotAppliedAfterOneThatFailed() {
         List<Long> attempted = new CopyOnWriteArrayList<>();
         ApplyLoop loop = new ApplyLoop(new ThreadExecutors());
         loop.start(
@@ -80,8 +80,9 @@ class StorageFailureTest {
                 listener);
         try {
             loop.submit(List.of(Entry.empty(1, 1)));
-            loop.submit(List.of(Entry.empty(1, 2)));
             assertThat(reported.join().getCause()).isSameAs(failure);
+            assertThat(loop.tryApply(List.of(Entry.empty(1, 2)))).isFalse();
+            loop.submit(List.of(Entry.empty(1, 2)));
         } finally {
             loop.close();
         }
