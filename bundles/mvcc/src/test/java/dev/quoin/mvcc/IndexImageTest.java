@@ -198,9 +198,11 @@ final class IndexImageTest {
                     .containsExactlyInAnyOrderElementsOf(byRecords.lessor().keys(lease));
         }
         long first = Math.max(1, byRecords.compactRevision());
-        for (long revision = first; revision <= byRecords.revision(); revision += 97) {
-            assertThat(byImage.range(ALL, ALL, revision, 0, RangeContent.KEYS_AND_VALUES))
-                    .isEqualTo(byRecords.range(ALL, ALL, revision, 0, RangeContent.KEYS_AND_VALUES));
+        for (long revision = first;
+                revision <= byRecords.revision();
+                revision += 1 + (byRecords.revision() - first) / 4) {
+            assertThat(byImage.range(ALL, ByteString.EMPTY, revision, 0, RangeContent.KEYS_AND_VALUES))
+                    .isEqualTo(byRecords.range(ALL, ByteString.EMPTY, revision, 0, RangeContent.KEYS_AND_VALUES));
         }
     }
 

@@ -68,6 +68,7 @@ final class OldLoaders {
      * references before it throws an {@link OutOfMemoryError}. One array larger than the heap causes that error without taking
      * memory from other threads. A class loader that is strongly reachable stays, and fails the test.
      */
+    @SuppressWarnings("ReachabilityFenceUsage") // the fence only keeps the allocation from being optimised away
     private static void clearSoftReferences() {
         int length = Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES + 1);
         assertThatThrownBy(() -> Reference.reachabilityFence(new long[length])).isInstanceOf(OutOfMemoryError.class);
