@@ -28,6 +28,7 @@ final class ClassesTest {
             "dev.quoin.etcdctl.cli",
             "dev.quoin.settings.update",
             "dev.quoin.calls",
+            "dev.quoin.calls.lease",
             "dev.quoin.calls.member",
             "dev.quoin.gocompat.asn1",
             "dev.quoin.gocompat.file",
