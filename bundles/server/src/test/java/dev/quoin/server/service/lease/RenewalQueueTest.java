@@ -160,7 +160,7 @@ class RenewalQueueTest {
     void aRenewalOutlivesAnEarlierOneOfItsLease() throws Exception {
         elect(0);
         renew(2);
-        executors.pass(Duration.ofMillis(7_000));
+        executors.pass(Duration.ofSeconds(7));
         renew(1);
         queue.poll();
         elect(2);
