@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,6 +79,18 @@ final class ReleaseTest {
     }
 
     private static boolean hasProviderType(String name) throws IOException {
+        if (name.equals("dev.quoin.client")) {
+            // The client has no file of signatures, so its sources decide.
+            Path sources = Path.of("../../bundles/client/src/main/java/dev/quoin/client");
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(sources, "*.java")) {
+                for (Path file : files) {
+                    if (Files.readString(file).contains("@ProviderType")) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
         Path signatures = Path.of("testdata/api", name + ".txt");
         return !Files.exists(signatures) || Files.readString(signatures).contains("@ProviderType");
     }
