@@ -708,6 +708,7 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         <module>itests/osgi</module>
         <module>itests/operations</module>
         <module>itests/kubernetes</module>
+        <module>itests/hosts</module>
       </modules>
     </profile>
     <!-- -Dfast: without source and Javadoc jars. -->
