@@ -1,0 +1,14 @@
+package dev.quoin.api.status;
+
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** The result of this member's latest comparison with its cluster. This service is thread-safe and does not block. */
+@ProviderType
+public interface StatusProblems {
+    /**
+     * Returns a sentence for each request filter or authenticator that another member has and this member lacks,
+     * followed by the problems of each {@link StatusSource}.
+     */
+    List<String> problems();
+}
