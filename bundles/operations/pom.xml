@@ -14,6 +14,12 @@
   <description>Installs and updates bundles and switches backends while a member runs</description>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Only for the package that bnd.bnd embeds. -->
     <dependency>
       <groupId>dev.quoin</groupId>

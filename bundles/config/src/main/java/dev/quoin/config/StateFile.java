@@ -1,5 +1,6 @@
 package dev.quoin.config;
 
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -7,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumMap;
 import java.util.Map;
@@ -105,7 +105,7 @@ final class StateFile {
                 saved.store(Channels.newOutputStream(channel), "The cluster's last good configurations");
                 channel.force(true);
             }
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(next, file);
         } finally {
             Files.deleteIfExists(next);
         }

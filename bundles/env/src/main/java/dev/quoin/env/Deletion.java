@@ -1,8 +1,8 @@
 package dev.quoin.env;
 
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -52,7 +52,7 @@ final class Deletion extends SimpleFileVisitor<Path> {
         if (failure != null) {
             throw failure;
         }
-        Files.deleteIfExists(directory);
+        FileOperations.delete(directory);
         return FileVisitResult.CONTINUE;
     }
 }

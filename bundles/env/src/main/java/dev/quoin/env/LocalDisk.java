@@ -2,6 +2,9 @@ package dev.quoin.env;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -12,11 +15,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +74,8 @@ public class LocalDisk implements Disk {
     @Override
     public void createDirectories(Path directory) throws IOException {
         try {
-            space.write(directory, 0, () -> OwnerOnly.createDirectories(directory));
+            space.write(
+                    directory, 0, () -> Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory)));
         } catch (AccessDeniedException e) {
             throw explained(e);
         } catch (FileAlreadyExistsException e) {
@@ -83,7 +87,7 @@ public class LocalDisk implements Disk {
     public DiskFile create(Path file) throws IOException {
         return file(file, () -> {
             List<FileChannel> created = new ArrayList<>(1);
-            space.write(file, 0, () -> created.add(OwnerOnly.create(file)));
+            space.write(file, 0, () -> created.add(createOwnerOnly(file)));
             return created.get(0);
         });
     }
@@ -96,6 +100,13 @@ public class LocalDisk implements Disk {
     @Override
     public DiskFile openReadOnly(Path file) throws IOException {
         return file(file, () -> FileChannel.open(file, StandardOpenOption.READ));
+    }
+
+    private static FileChannel createOwnerOnly(Path file) throws IOException {
+        return FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                FileModes.ownerOnlyFile(file));
     }
 
     private interface Opening {
@@ -124,13 +135,13 @@ public class LocalDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        space.write(to, 0, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+        space.write(to, 0, () -> FileOperations.rename(from, to));
     }
 
     @Override
     public void link(Path file, Path second) throws IOException {
         try {
-            Files.createLink(second, file);
+            FileOperations.link(file, second);
         } catch (FileAlreadyExistsException e) {
             throw e;
         } catch (UnsupportedOperationException | FileSystemException e) {
@@ -141,7 +152,7 @@ public class LocalDisk implements Disk {
 
     private void copy(Path file, Path second) throws IOException {
         try (FileChannel from = FileChannel.open(file, StandardOpenOption.READ);
-                FileChannel to = OwnerOnly.create(second)) {
+                FileChannel to = createOwnerOnly(second)) {
             long at = 0;
             while (at < from.size()) {
                 at += from.transferTo(at, from.size() - at, to);
@@ -155,7 +166,7 @@ public class LocalDisk implements Disk {
     @Override
     public void delete(Path path) throws IOException {
         if (exists(path)) {
-            Files.walkFileTree(path, new Deletion(Files::deleteIfExists, this::syncDirectory));
+            Files.walkFileTree(path, new Deletion(FileOperations::delete, this::syncDirectory));
         }
     }
 
@@ -170,8 +181,8 @@ public class LocalDisk implements Disk {
         // For a link this is the link's own size, since its target is not ours to free.
         long bytes = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .size();
-        if (bytes <= Deletion.PIECE_BYTES || hasOtherNames(file)) {
-            Files.deleteIfExists(file);
+        if (bytes <= Deletion.PIECE_BYTES || FileIdentity.mayHaveOtherNames(file)) {
+            FileOperations.delete(file);
             return;
         }
         try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -185,22 +196,13 @@ public class LocalDisk implements Disk {
         }
     }
 
-    /** Whether the file has other hard links, such as a user's backup. True if the file system cannot tell. */
-    private static boolean hasOtherNames(Path file) throws IOException {
-        try {
-            return !Integer.valueOf(1).equals(Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS));
-        } catch (UnsupportedOperationException e) {
-            return true;
-        }
-    }
-
     @Override
     public void syncDirectory(Path directory) throws IOException {
         if (!synced) {
             return;
         }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+        try {
+            FileOperations.syncDirectory(directory);
         } catch (AccessDeniedException e) {
             // Only a directory that may be listed can be synced. The member's own can be; the one above them need not
             // be.

@@ -1,6 +1,7 @@
 package dev.quoin.env;
 
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.gocompat.os.FileLocking;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -100,11 +101,11 @@ final class LocalFile implements DiskFile {
             return true;
         }
         try {
-            lock = channel.tryLock();
+            lock = FileLocking.tryLock(channel);
         } catch (OverlappingFileLockException e) {
             return false; // another open file of this process holds it
         }
-        if (lock != null) {
+        if (lock != null && FileLocking.isReleasedByAnyClose()) {
             HeldLocks.locked(claim);
         }
         return lock != null;

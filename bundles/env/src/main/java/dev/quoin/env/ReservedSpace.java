@@ -1,6 +1,8 @@
 package dev.quoin.env;
 
 import dev.quoin.api.env.Disk;
+import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.gocompat.os.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,10 +56,10 @@ final class ReservedSpace {
 
     /** Begins to reserve the rest of a file. Returns null on a platform that does not tell its file systems apart. */
     synchronized @Nullable Reservation add(Path file, long from) throws IOException {
-        if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+        if (!FileIdentity.hasInodes(file)) {
             return null;
         }
-        Reservation reservation = new Reservation(file, device(file), from);
+        Reservation reservation = new Reservation(file, FileIdentity.device(file), from);
         reservations.add(reservation);
         if (allocating == null) {
             allocating = new Thread(this::allocateUntilInterrupted, "quoin-reserve-space");
@@ -118,7 +120,7 @@ final class ReservedSpace {
         Path existing = nearestExisting(path);
         long bytes = 0;
         if (!reservations.isEmpty()) {
-            Object device = device(existing);
+            Object device = FileIdentity.device(existing);
             for (Reservation reservation : reservations) {
                 bytes += reservation.device().equals(device) ? reservation.unusedBytes() : 0;
             }
@@ -144,12 +146,10 @@ final class ReservedSpace {
 
     private boolean releaseAfter(IOException failure, Path path, long bytes, long wanted) {
         try {
-            String message = String.valueOf(failure.getMessage());
             // The system's message may be in another language; the JDK reports a failed write as a plain IOException.
-            boolean full = message.contains("No space left")
-                    || message.contains("Disk quota exceeded")
+            boolean full = SystemErrors.isDiskFull(failure)
                     || (failure.getClass() == IOException.class && free.at(nearestExisting(path)) < bytes);
-            return full && !reservations.isEmpty() && release(device(nearestExisting(path)), wanted);
+            return full && !reservations.isEmpty() && release(FileIdentity.device(nearestExisting(path)), wanted);
         } catch (IOException e) {
             failure.addSuppressed(e);
             return false;
@@ -185,10 +185,6 @@ final class ReservedSpace {
             LOG.warn("the disk is running out of space, so the member uses what it has reserved; free some space");
         }
         return released > 0;
-    }
-
-    private static Object device(Path existing) throws IOException {
-        return Files.getAttribute(existing, "unix:dev");
     }
 
     private static Path nearestExisting(Path path) {

@@ -3,6 +3,7 @@ package dev.quoin.metrics;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.gocompat.os.SystemFiles;
 import java.nio.file.Path;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,7 +18,7 @@ import org.osgi.service.component.annotations.Component;
         })
 public final class ScrapedMeters implements HttpHandler {
 
-    private static final Path PROC = Path.of("/proc");
+    private static final Path PROC = SystemFiles.proc("");
 
     final Registry registry = new Registry();
     private final MetricsPage page = new MetricsPage(registry, PROC);

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Level;
 import dev.quoin.settings.flags.Settings;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * etcd 3.3's {@code --ca-file} and {@code --peer-ca-file}. They mean what {@code --trusted-ca-file} means from 3.4 on: trust
@@ -62,8 +62,7 @@ final class CaFiles {
         try {
             String both = Files.readString(Path.of(first), StandardCharsets.ISO_8859_1) + "\n"
                     + Files.readString(Path.of(second), StandardCharsets.ISO_8859_1);
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
             return Files.writeString(file, both, StandardCharsets.ISO_8859_1).toString();
         } catch (IOException e) {
             throw new Refusal(Form.FATAL, "cannot combine " + first + " and " + second + " in " + file + ": " + e);

@@ -1,11 +1,13 @@
 package dev.quoin.launcher.framework;
 
+import dev.quoin.gocompat.os.FileLocking;
+import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.launcher.flags.Refusal;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -14,8 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 public final class CacheDirectory implements AutoCloseable {
     private static final String PREFIX = "quoin-cache-";
     private static final String LOCK = "lock";
-    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     /** The names of this process's directories. Opening and closing a lock file again would release its lock. */
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
@@ -56,7 +55,7 @@ public final class CacheDirectory implements AutoCloseable {
         for (Path parent : parents) {
             try {
                 if (!Files.exists(parent)) {
-                    Files.createDirectories(parent, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+                    Files.createDirectories(parent, FileModes.ownerOnlyDirectory(parent));
                 }
                 CacheDirectory cache = create(parent);
                 if (!executable || cache.allowsExecution()) {
@@ -79,8 +78,7 @@ public final class CacheDirectory implements AutoCloseable {
     }
 
     private boolean allowsExecution() throws IOException {
-        return Files.isExecutable(
-                Files.createFile(libraries().resolve("probe"), PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
+        return Files.isExecutable(Files.createFile(libraries().resolve("probe"), FileModes.of(directory, "rwx------")));
     }
 
     /** Creates a cache in {@code parent}, and deletes those that this user's killed processes left there. */
@@ -90,8 +88,11 @@ public final class CacheDirectory implements AutoCloseable {
         // The file is renamed only once it is locked, or another start could mistake the directory for abandoned.
         Path unlocked = directory.resolve(LOCK + ".new");
         FileChannel lockFile = FileChannel.open(unlocked, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        lockFile.lock();
-        Files.move(unlocked, directory.resolve(LOCK));
+        if (FileLocking.tryLock(lockFile) == null) {
+            lockFile.close();
+            throw new IOException("another process has locked " + unlocked);
+        }
+        FileOperations.rename(unlocked, directory.resolve(LOCK));
         removeLeftBehind(parent, Files.getOwner(directory));
         return new CacheDirectory(directory, lockFile);
     }
@@ -139,9 +140,8 @@ public final class CacheDirectory implements AutoCloseable {
         // With READ too, opening does not block even if the file has just been replaced by a named pipe.
         try (FileChannel channel = FileChannel.open(
                 sibling.resolve(LOCK), StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            FileLock lock = channel.tryLock();
-            if (lock != null) {
-                remove(sibling);
+            if (FileLocking.tryLock(channel) != null) {
+                remove(sibling, channel);
             }
         } catch (IOException | OverlappingFileLockException e) {
             // Another start is removing it.
@@ -151,18 +151,30 @@ public final class CacheDirectory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        remove(directory);
-        lockFile.close();
-        OPEN.remove(directory.getFileName());
+        try {
+            remove(directory, lockFile);
+        } finally {
+            OPEN.remove(directory.getFileName());
+        }
     }
 
-    private static void remove(Path directory) throws IOException {
-        try (Stream<Path> tree = Files.walk(directory)) {
+    /**
+     * The lock file is deleted last, so that a later start finishes a removal that failed. It is closed before the directory
+     * is deleted, because on Windows a deleted file may keep its name while it is open.
+     */
+    private static void remove(Path directory, FileChannel lockFile) throws IOException {
+        Path lock = directory.resolve(LOCK);
+        try (lockFile;
+                Stream<Path> tree = Files.walk(directory)) {
             for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
+                if (!path.equals(lock) && !path.equals(directory)) {
+                    FileOperations.delete(path);
+                }
             }
+            FileOperations.delete(lock);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+        FileOperations.delete(directory);
     }
 }

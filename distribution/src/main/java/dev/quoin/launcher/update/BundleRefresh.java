@@ -1,12 +1,12 @@
 package dev.quoin.launcher.update;
 
+import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -232,7 +232,7 @@ public final class BundleRefresh
             return;
         }
         if (staged != null) {
-            Files.move(staged, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            FileOperations.rename(staged, place);
         } else if (!request.containsKey("jar")) {
             Files.deleteIfExists(place);
         }

@@ -41,7 +41,9 @@ public final class SocketPath implements Closeable {
         if (fits(socket)) {
             return new SocketPath(socket, () -> {});
         }
-        return Files.isDirectory(DESCRIPTORS) ? byDescriptor(directory, name) : byLink(directory, name);
+        return DESCRIPTORS.isAbsolute() && Files.isDirectory(DESCRIPTORS)
+                ? byDescriptor(directory, name)
+                : byLink(directory, name);
     }
 
     static boolean fits(Path socket) {
@@ -88,7 +90,13 @@ public final class SocketPath implements Closeable {
     }
 
     static SocketPath byLink(Path directory, String name) throws IOException {
-        Path own = Files.createTempDirectory(Path.of("/tmp"), "quoin-");
+        Path temporary = Path.of("/tmp");
+        // On Windows this is no absolute path, and creating a symbolic link needs a privilege.
+        if (!temporary.isAbsolute()) {
+            throw new IOException(
+                    directory.resolve(name) + " is longer than " + BYTES_MAX + " bytes; use a shorter path");
+        }
+        Path own = Files.createTempDirectory(temporary, "quoin-");
         own.toFile().deleteOnExit();
         Path link = Files.createSymbolicLink(own.resolve("d"), directory.toAbsolutePath());
         link.toFile().deleteOnExit();

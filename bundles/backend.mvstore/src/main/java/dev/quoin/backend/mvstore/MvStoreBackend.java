@@ -9,6 +9,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.gocompat.os.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -261,8 +262,7 @@ final class MvStoreBackend implements Backend {
 
     private static BackendException failure(String what, Exception e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-            String message = String.valueOf(cause.getMessage());
-            if (message.contains("No space left") || message.contains("Disk quota exceeded")) {
+            if (SystemErrors.isDiskFull(cause)) {
                 return new NoSpaceException(what + ": no space left on the disk", e);
             }
         }

@@ -1,12 +1,13 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.DirectoryLock;
+import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.gocompat.os.SystemErrors;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
@@ -77,11 +78,10 @@ class LogFileWriter extends AbstractDataWriter {
     }
 
     private ExodusException failure(String what, IOException e) {
-        String message = String.valueOf(e.getMessage());
-        if (message.contains("No space left") || message.contains("Disk quota exceeded")) {
+        if (SystemErrors.isDiskFull(e)) {
             return new OutOfDiskSpaceException(e);
         }
-        return new ExodusException(what + ": " + message, e);
+        return new ExodusException(what + ": " + e.getMessage(), e);
     }
 
     /** Whether a write has failed, on any thread. */
@@ -172,12 +172,15 @@ class LogFileWriter extends AbstractDataWriter {
         File removed = reader.file(address);
         reader.close(address);
         makeWritable(removed);
-        boolean done = how == RemoveBlockType.Delete
-                ? removed.delete()
-                : removed.renameTo(
-                        new File(reader.getDir(), removed.getName().replaceFirst("\\.[^.]*$", "") + REMOVED_EXTENSION));
-        if (!done) {
-            throw refused("cannot remove " + removed);
+        try {
+            if (how != RemoveBlockType.Delete) {
+                String name = removed.getName().replaceFirst("\\.[^.]*$", "") + REMOVED_EXTENSION;
+                FileOperations.rename(removed.toPath(), removed.toPath().resolveSibling(name));
+            } else if (!FileOperations.delete(removed.toPath())) {
+                throw refused("cannot remove " + removed);
+            }
+        } catch (IOException e) {
+            throw new ExodusException("cannot remove " + removed, e);
         }
     }
 
@@ -258,8 +261,8 @@ class LogFileWriter extends AbstractDataWriter {
     }
 
     private static boolean synced(File directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory.toPath(), StandardOpenOption.READ)) {
-            channel.force(true);
+        try {
+            FileOperations.syncDirectory(directory.toPath());
             return true;
         } catch (ClosedByInterruptException e) {
             return false;

@@ -1,12 +1,12 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -79,7 +79,7 @@ record StoreProperties(int logFileSizeKiB, boolean clean) {
                 out.write(encode());
                 out.getFD().sync();
             }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            FileOperations.rename(temporary, file);
         } catch (IOException e) {
             throw new BackendException("cannot write " + file + ": " + e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package dev.quoin.endpoint.connection;
 
 import dev.quoin.gocompat.netty.Gate;
+import dev.quoin.gocompat.os.SystemFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
@@ -8,7 +9,6 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
 import java.net.SocketOption;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -98,7 +98,7 @@ public final class ConnectionLimit {
 
     private static long descriptorLimit() {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/limits"))) {
+            for (String line : Files.readAllLines(SystemFiles.proc("self/limits"))) {
                 if (line.startsWith("Max open files")) {
                     return Long.parseLong(line.split(" +", -1)[3]);
                 }

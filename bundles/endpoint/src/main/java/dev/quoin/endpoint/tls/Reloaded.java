@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.os.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class Reloaded<T> {
         for (Path file : files) {
             try {
                 BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
-                now.add(seen.lastModifiedTime() + " " + seen.size() + " " + seen.fileKey() + " "
+                now.add(seen.lastModifiedTime() + " " + seen.size() + " " + FileIdentity.of(seen) + " "
                         + Files.isReadable(file));
             } catch (IOException e) {
                 now.add("");

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.os.SystemFiles;
 import dev.quoin.gocompat.x509.CertificateNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +35,7 @@ record ReverseNames(Path hosts, String servers) {
     /** The system's sources. A JVM with a hosts file of its own asks no name server. */
     static ReverseNames system() {
         String own = System.getProperty("jdk.net.hosts.file");
-        return own == null ? new ReverseNames(Path.of("/etc/hosts"), "dns:") : new ReverseNames(Path.of(own), "");
+        return own == null ? new ReverseNames(SystemFiles.etc("hosts"), "dns:") : new ReverseNames(Path.of(own), "");
     }
 
     /** The names, without a final dot; none if the lookup fails. Blocks up to 1.5 s for each silent name server. */

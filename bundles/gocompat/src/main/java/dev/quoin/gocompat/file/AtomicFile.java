@@ -1,11 +1,11 @@
 package dev.quoin.gocompat.file;
 
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
@@ -27,7 +27,7 @@ public final class AtomicFile {
                 content.writeTo(channel);
                 channel.force(true);
             }
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(part, file);
         } finally {
             Files.deleteIfExists(part);
         }
@@ -35,8 +35,8 @@ public final class AtomicFile {
 
     /** Makes the renames in a directory durable. */
     public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
+        try {
+            FileOperations.syncDirectory(directory);
         } catch (AccessDeniedException e) {
             // A directory that this user may write to but not list cannot be synced, and the file is in place already.
         }

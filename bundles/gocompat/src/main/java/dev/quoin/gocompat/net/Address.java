@@ -2,10 +2,10 @@ package dev.quoin.gocompat.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.quoin.gocompat.os.SystemFiles;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -71,7 +71,7 @@ public record Address(String scheme, String host, int port) {
 
     /** Empty for an unknown name. */
     private static String servicePort(String name) {
-        try (Stream<String> lines = Files.lines(Path.of("/etc/services"), ISO_8859_1)) {
+        try (Stream<String> lines = Files.lines(SystemFiles.etc("services"), ISO_8859_1)) {
             return lines.map(line -> List.of(line.split("#", 2)[0].strip().split("\\s+", -1)))
                     .filter(fields -> fields.size() > 1 && fields.get(1).matches("\\d+/tcp"))
                     .filter(fields -> fields.contains(name.toLowerCase(Locale.ROOT)))

@@ -1,5 +1,7 @@
 package dev.quoin.gocompat.pem;
 
+import dev.quoin.gocompat.os.SystemFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +23,14 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class SystemAuthorities {
     private static final List<String> BUNDLES = List.of(
-            "/etc/ssl/certs/ca-certificates.crt",
-            "/etc/pki/tls/certs/ca-bundle.crt",
-            "/etc/ssl/ca-bundle.pem",
-            "/etc/pki/tls/cacert.pem",
-            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
-            "/etc/ssl/cert.pem");
-    private static final String DIRECTORIES = "/etc/ssl/certs:/etc/pki/tls/certs";
+            "ssl/certs/ca-certificates.crt",
+            "pki/tls/certs/ca-bundle.crt",
+            "ssl/ca-bundle.pem",
+            "pki/tls/cacert.pem",
+            "pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+            "ssl/cert.pem");
+    private static final String DIRECTORIES =
+            SystemFiles.etc("ssl/certs") + File.pathSeparator + SystemFiles.etc("pki/tls/certs");
 
     private SystemAuthorities() {}
 
@@ -46,7 +49,7 @@ public final class SystemAuthorities {
         }
         Set<Path> read = new LinkedHashSet<>();
         add(Path.of(file), read, authorities);
-        for (String directory : directories.split(":", -1)) {
+        for (String directory : directories.split(File.pathSeparator, -1)) {
             if (!directory.isEmpty()) {
                 try (Stream<Path> entries = Files.list(Path.of(directory))) {
                     entries.forEach(entry -> add(entry, read, authorities));
@@ -60,7 +63,9 @@ public final class SystemAuthorities {
 
     private static String systemBundle() {
         return BUNDLES.stream()
-                .filter(bundle -> Files.isReadable(Path.of(bundle)))
+                .map(SystemFiles::etc)
+                .filter(Files::isReadable)
+                .map(Path::toString)
                 .findFirst()
                 .orElse("");
     }

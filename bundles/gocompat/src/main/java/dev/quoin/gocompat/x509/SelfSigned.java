@@ -1,6 +1,8 @@
 package dev.quoin.gocompat.x509;
 
 import dev.quoin.gocompat.asn1.Der;
+import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,8 +10,6 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -67,14 +67,11 @@ public record SelfSigned(PrivateKey key, X509Certificate certificate) {
     /** Writes both as PEM. Only the owner can read the key, and the certificate appears last, whole or not at all. */
     public void write(Path certificateFile, Path keyFile) throws IOException, GeneralSecurityException {
         Files.deleteIfExists(keyFile);
-        if (keyFile.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(
-                    keyFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
+        Files.createFile(keyFile, FileModes.ownerOnlyFile(keyFile));
         Files.writeString(keyFile, pem("PRIVATE KEY", key.getEncoded()));
         Path part = certificateFile.resolveSibling(certificateFile.getFileName() + ".part");
         Files.writeString(part, pem("CERTIFICATE", certificate.getEncoded()));
-        Files.move(part, certificateFile, StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.rename(part, certificateFile);
     }
 
     private static String pem(String label, byte[] content) {

@@ -1,13 +1,14 @@
 package dev.quoin.lib.log;
 
-import java.io.FileOutputStream;
+import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -45,7 +46,7 @@ final class RotatingFile extends OutputStream {
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
-    private FileOutputStream out;
+    private OutputStream out;
     private @Nullable Object identity;
     private boolean closed;
 
@@ -63,9 +64,7 @@ final class RotatingFile extends OutputStream {
 
     /** Creates a file that only its owner can read, as etcd's rotated logs are. */
     static void createPrivate(Path path) throws IOException {
-        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
+        Files.createFile(path, FileModes.ownerOnlyFile(path));
     }
 
     @Override
@@ -95,21 +94,21 @@ final class RotatingFile extends OutputStream {
             backups.add();
             cleaner.execute(this::clean);
         }
-        if (full || now == null || !Objects.equals(now.fileKey(), identity)) {
-            FileOutputStream old = out;
+        if (full || now == null || !Objects.equals(FileIdentity.of(now), identity)) {
+            OutputStream old = out;
             out = open();
             old.close();
         }
     }
 
-    private FileOutputStream open() throws IOException {
+    private OutputStream open() throws IOException {
         if (!Files.exists(file)) {
             Files.createDirectories(Objects.requireNonNull(file.getParent()));
             createPrivate(file);
         }
-        FileOutputStream opened = new FileOutputStream(file.toFile(), true);
+        OutputStream opened = FileOperations.append(file);
         BasicFileAttributes now = attributes();
-        identity = now == null ? null : now.fileKey();
+        identity = now == null ? null : FileIdentity.of(now);
         return opened;
     }
 

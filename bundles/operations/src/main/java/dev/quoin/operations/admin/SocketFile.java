@@ -2,6 +2,10 @@ package dev.quoin.operations.admin;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.api.operations.SocketPath;
+import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.gocompat.os.UnixSockets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -11,10 +15,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,8 +28,6 @@ final class SocketFile {
     private static final Logger LOG = LoggerFactory.getLogger(SocketFile.class);
     private static final String STAGING_PREFIX = ".quoin-sock-";
     private static final Duration STAGING_AGE_MAX = Duration.ofMinutes(1);
-    private static final FileAttribute<?> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     /** Starts to listen at a path. */
     interface Binder {
@@ -38,7 +37,7 @@ final class SocketFile {
     private final Path directory;
     private final Path path;
 
-    /** Device and inode of the socket that this object created. */
+    /** The identity of the socket that this object created. */
     private @Nullable Object created;
 
     SocketFile(Path directory) {
@@ -102,20 +101,33 @@ final class SocketFile {
      */
     void create(Binder binder) throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, OWNER_ONLY);
+            Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
+        }
+        if (!UnixSockets.followUmask()) {
+            bindInPlace(binder);
+            return;
         }
         removeOldStaging();
-        Path staging = Files.createTempDirectory(directory, STAGING_PREFIX, OWNER_ONLY);
+        Path staging = Files.createTempDirectory(directory, STAGING_PREFIX, FileModes.ownerOnlyDirectory(directory));
         Path staged = staged(staging);
         try (SocketPath socket = SocketPath.open(staging, String.valueOf(staged.getFileName()))) {
             binder.bind(socket.path());
-            Files.setPosixFilePermissions(staged, PosixFilePermissions.fromString("rw-------"));
+            FileModes.set(staged, "rw-------");
             Object key = key(staged);
-            Files.move(staged, path, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(staged, path);
             created = key;
         } finally {
             removeStaging(staging);
         }
+    }
+
+    /** The socket admits those who may write to the data directory, and so could add a bundle there anyway. */
+    private void bindInPlace(Binder binder) throws IOException {
+        FileOperations.delete(path);
+        try (SocketPath socket = SocketPath.open(directory, AdminSocketLink.NAME)) {
+            binder.bind(socket.path());
+        }
+        created = key(path);
     }
 
     /** The name is unique because Netty deletes the bound path on close, when that path may refer to another file. */
@@ -157,8 +169,7 @@ final class SocketFile {
         created = null;
     }
 
-    private static @Nullable Object key(Path file) throws IOException {
-        return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                .fileKey();
+    private static Object key(Path file) throws IOException {
+        return FileIdentity.of(Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
     }
 }

@@ -1,13 +1,12 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
@@ -46,10 +45,10 @@ public final class AddedBundles {
         try {
             Files.createDirectories(directory);
             Files.copy(jar.file(), staged, StandardCopyOption.REPLACE_EXISTING);
-            sync(staged);
-            Files.move(staged, place(jar), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            sync(directory);
-            sync(directory.resolve(".."));
+            FileOperations.syncFile(staged);
+            FileOperations.rename(staged, place(jar));
+            FileOperations.syncDirectory(directory);
+            FileOperations.syncDirectory(directory.resolve(".."));
         } catch (IOException e) {
             throw new OperationException(
                     "cannot copy " + jar.file() + " to " + directory + ": " + e,
@@ -72,16 +71,10 @@ public final class AddedBundles {
                 Files.writeString(
                         directory.resolve(location.substring(location.lastIndexOf('/') + 1) + UNINSTALLED), "");
             }
-            sync(directory);
+            FileOperations.syncDirectory(directory);
         } catch (IOException e) {
             throw new OperationException(
                     "cannot write to " + directory + ": " + e, "Check free space and write permission.", e);
-        }
-    }
-
-    static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.settings.update.UpdateNames;
 import java.io.IOException;
 import java.net.URI;
@@ -83,7 +84,7 @@ public final class Overrides {
         try {
             Files.createDirectories(directory);
             Files.copy(jar, staged, StandardCopyOption.REPLACE_EXISTING);
-            AddedBundles.sync(staged);
+            FileOperations.syncFile(staged);
             return staged;
         } catch (IOException e) {
             throw new OperationException(
@@ -98,7 +99,7 @@ public final class Overrides {
             return;
         }
         try {
-            Files.move(staged, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            FileOperations.rename(staged, place);
             sync();
         } catch (IOException e) {
             throw new OperationException(
@@ -137,7 +138,7 @@ public final class Overrides {
 
     private void sync() throws IOException {
         if (directory != null && Files.isDirectory(directory)) {
-            AddedBundles.sync(directory);
+            FileOperations.syncDirectory(directory);
         }
     }
 }

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.client.Lease;
+import dev.quoin.gocompat.os.SystemFiles;
 import dev.quoin.proxy.grpc.call.Session;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
@@ -17,7 +18,6 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ final class Registration implements AutoCloseable {
     }
 
     private static String hostname() {
-        try (InputStream name = Files.newInputStream(Path.of("/proc/sys/kernel/hostname"))) {
+        try (InputStream name = Files.newInputStream(SystemFiles.proc("sys/kernel/hostname"))) {
             return new String(name.readNBytes(256), UTF_8).strip();
         } catch (IOException notLinux) {
             try {

@@ -7,13 +7,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FileModes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +32,7 @@ final class ClusterFile {
     static ClusterFile in(Path dataDirectory) throws IOException {
         Path directory = dataDirectory.resolve("proxy");
         try {
-            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createDirectories(
-                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            } else {
-                Files.createDirectories(directory);
-            }
+            Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
         } catch (IOException e) {
             throw new IOException("cannot create the proxy's directory " + directory + ": " + e, e);
         }

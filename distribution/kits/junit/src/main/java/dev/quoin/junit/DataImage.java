@@ -83,7 +83,12 @@ final class DataImage {
             if (parent != null) {
                 Files.createDirectories(parent);
             }
-            copyFile(file, copy);
+            if (Files.size(file) == 0) {
+                // A storage engine's lock file is empty, and Windows refuses to read it while it is locked.
+                Files.createFile(copy);
+            } else {
+                copyFile(file, copy);
+            }
         }
     }
 

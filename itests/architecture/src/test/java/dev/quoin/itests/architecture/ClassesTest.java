@@ -35,6 +35,7 @@ final class ClassesTest {
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.json",
             "dev.quoin.gocompat.net",
+            "dev.quoin.gocompat.os",
             "dev.quoin.gocompat.text",
             "dev.quoin.gocompat.pem",
             "dev.quoin.gocompat.netty",

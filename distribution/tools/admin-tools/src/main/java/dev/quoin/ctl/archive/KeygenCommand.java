@@ -6,11 +6,11 @@ import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FileModes;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -87,7 +87,7 @@ final class KeygenCommand implements Callable<Integer> {
                 target,
                 target.resolveSibling("." + target.getFileName() + ".part"),
                 out -> Channels.newOutputStream(out).write((text + "\n").getBytes(UTF_8)),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+                FileModes.of(target, permissions));
         AtomicFile.syncDirectory(target.resolveSibling("."));
     }
 }

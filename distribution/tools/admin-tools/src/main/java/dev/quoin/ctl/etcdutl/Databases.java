@@ -69,7 +69,7 @@ final class Databases {
         return database instanceof StoredImage image ? image.unknownBuckets() : List.of();
     }
 
-    /** Replaces a bbolt file atomically. */
+    /** Replaces a bbolt file atomically. If {@code old} reads a bbolt file, this method closes it. */
     static void replace(
             OfflineMember member, Path file, @Nullable BackendSnapshot old, EditedDatabase edited, Progress progress)
             throws IOException, CommandException {
@@ -85,6 +85,10 @@ final class Databases {
             edited.write(
                     member, part, StoredState.isCheckpoint(file.getFileName().toString()), progress);
             verify(member, part, edited);
+            if (old instanceof StoredImage) {
+                // Windows does not replace a file that is open.
+                old.close();
+            }
             disk.rename(part, file);
         } finally {
             disk.delete(part);

@@ -91,7 +91,7 @@ final class StoppedMember implements AutoCloseable {
         return state.database();
     }
 
-    /** Stores changes to {@link #database}: all of them, or none if it is interrupted. */
+    /** Stores all changes to {@link #database}, or none if it is interrupted. Do not read the database afterwards. */
     void commit(EditedDatabase edited, Progress progress) throws IOException, CommandException {
         StateStore store = state.store();
         if (store != null) {

@@ -2,12 +2,13 @@ package dev.quoin.ctl.quoin;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.gocompat.os.UnixSockets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.AccessMode;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -47,7 +48,7 @@ final class MemberSocket {
 
     /** The path to connect to: a short one for a long path, or the target of an older member's link. */
     static Path address(Path file) {
-        Path nowhere = Path.of("/dev/null");
+        Path nowhere = SystemFiles.nullDevice();
         try {
             return AdminSocketLink.resolve(directory(file))
                     .filter(Files::exists)
@@ -68,7 +69,7 @@ final class MemberSocket {
             return false;
         }
         try {
-            file.getFileSystem().provider().checkAccess(socket.get(), AccessMode.WRITE);
+            UnixSockets.checkAccess(socket.get());
         } catch (NoSuchFileException e) {
             if (Files.isSymbolicLink(file)) {
                 return false;

@@ -1,13 +1,12 @@
 package dev.quoin.ctl.training;
 
+import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,8 +68,6 @@ public final class Training {
     /** A JVM maps the class cache unchecked, so it must be on the disk before it gets its name. */
     private static void keep(Path recorded, Path cache) throws IOException {
         Files.move(recorded, cache, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel file = FileChannel.open(cache, StandardOpenOption.READ)) {
-            file.force(true);
-        }
+        FileOperations.syncFile(cache);
     }
 }

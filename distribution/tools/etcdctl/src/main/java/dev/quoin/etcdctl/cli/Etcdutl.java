@@ -1,9 +1,9 @@
 package dev.quoin.etcdctl.cli;
 
+import dev.quoin.gocompat.os.ToolCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** The commands that work on files, not on a cluster, are {@code bin/etcdutl}'s. */
 public final class Etcdutl {
@@ -11,10 +11,7 @@ public final class Etcdutl {
 
     /** A command that passes its options and arguments on. */
     public static void run(Terminal terminal, List<String> command, Arguments arguments, List<Option> options) {
-        List<String> line = new ArrayList<>();
-        line.add(
-                Path.of(System.getProperty("quoin.home", "."), "bin", "etcdutl").toString());
-        line.addAll(command);
+        List<String> line = new ArrayList<>(command);
         line.addAll(arguments.repeat(options));
         line.add("--");
         line.addAll(arguments.positional());
@@ -22,7 +19,8 @@ public final class Etcdutl {
             // A signal to this process alone must end the work too.
             Runtime.getRuntime().addShutdownHook(new Thread(Etcdutl::stop));
         }
-        int code = terminal.execute(line, Map.of());
+        ToolCommand etcdutl = ToolCommand.of(Path.of(System.getProperty("quoin.home", ".")), "etcdutl", line);
+        int code = terminal.execute(etcdutl.words(), etcdutl.variables());
         if (code != 0) {
             throw Exit.plain(code, "");
         }

@@ -4,6 +4,7 @@ import com.sun.jna.Library;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
+import dev.quoin.gocompat.os.SystemFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ final class NativeProcess {
                 Memory envp = array(environment)) {
             libc.posix_spawn_file_actions_init(actions);
             libc.posix_spawn_file_actions_addopen(actions, 0, "/dev/null", 0, 0);
-            try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            try (DirectoryStream<Path> open = Files.newDirectoryStream(SystemFiles.proc("self/fd"))) {
                 for (Path descriptor : open) {
                     String number = String.valueOf(descriptor.getFileName());
                     if (Integer.parseInt(number) > 2 && !inherited.contains(number)) {

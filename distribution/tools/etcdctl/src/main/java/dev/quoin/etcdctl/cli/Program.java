@@ -1,9 +1,10 @@
 package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.gocompat.os.WindowsArguments;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ final class Program {
         boolean binary = Stream.concat(command.stream(), more.values().stream())
                 .flatMapToInt(String::codePoints)
                 .anyMatch(Utf8::isEscape);
-        if (terminal.endsProcess() && (binary || !inherited.isEmpty())) {
+        if (terminal.endsProcess() && (binary || !inherited.isEmpty()) && SystemFiles.hasProc()) {
             try {
                 return NativeProcess.run(command, rawEnvironment(more), inherited);
             } catch (LinkageError e) {
@@ -53,12 +54,13 @@ final class Program {
         }
         environment.remove("QUOIN_TERMINAL");
         environment.remove(DESCRIPTORS);
+        environment.remove(WindowsArguments.VARIABLE);
         environment.putAll(more);
     }
 
     private static List<String> rawEnvironment(Map<String, String> more) throws IOException {
         Map<String, String> environment = new HashMap<>();
-        String all = Utf8.text(ByteString.copyFrom(Files.readAllBytes(Path.of("/proc/self/environ"))));
+        String all = Utf8.text(ByteString.copyFrom(Files.readAllBytes(SystemFiles.proc("self/environ"))));
         for (String entry : all.split("\0", -1)) {
             String[] parts = entry.split("=", 2);
             if (parts.length == 2) {

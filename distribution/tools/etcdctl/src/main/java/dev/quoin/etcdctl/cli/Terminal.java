@@ -2,6 +2,7 @@ package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.release.Releases;
+import dev.quoin.gocompat.os.SystemErrors;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -103,7 +104,7 @@ public final class Terminal {
 
     /** A closed pipe ends a Go program silently, by SIGPIPE. */
     private static Exit outputFailed(IOException e) {
-        return "Broken pipe".equals(e.getMessage())
+        return SystemErrors.isBrokenPipe(e)
                 ? Exit.plain(141, "")
                 : Exit.error(Exit.ERROR, "write /dev/stdout: " + e.getMessage());
     }

@@ -1,6 +1,7 @@
 package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.gocompat.os.SystemFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -58,7 +58,7 @@ public final class Utf8 {
             return List.of(decoded);
         }
         try {
-            String[] all = text(ByteString.copyFrom(Files.readAllBytes(Path.of("/proc/self/cmdline"))))
+            String[] all = text(ByteString.copyFrom(Files.readAllBytes(SystemFiles.proc("self/cmdline"))))
                     .split("\0", -1);
             return List.of(all).subList(all.length - 1 - decoded.length, all.length - 1);
         } catch (IOException e) {

@@ -9,6 +9,7 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.gocompat.text.ByteSize;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -101,11 +101,7 @@ final class SnapshotCommands {
         Path part = Path.of(file + ".part");
         StringBuilder version = new StringBuilder();
         try {
-            AtomicFile.write(
-                    file,
-                    part,
-                    out -> version.append(download(session, out)),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            AtomicFile.write(file, part, out -> version.append(download(session, out)), FileModes.ownerOnlyFile(file));
             AtomicFile.syncDirectory(Objects.requireNonNull(file.getParent()));
         } catch (IOException e) {
             throw Exit.error(Exit.INTERRUPTED, "could not write " + part + " (" + e + ")");
