@@ -21,6 +21,7 @@
     <!-- What "etcd -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
     <skipTests>false</skipTests>
+    <quoin.share-classes.skip>${skipTests}</quoin.share-classes.skip>
   </properties>
 
   <dependencies>
@@ -540,11 +541,26 @@
             </goals>
             <configuration>
               <executable>${project.build.directory}/quoin/bin/share-classes</executable>
-              <skip>${skipTests}</skip>
+              <skip>${quoin.share-classes.skip}</skip>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- bin/share-classes is a shell script, and the .cmd scripts use no class cache. -->
+    <profile>
+      <id>windows</id>
+      <activation>
+        <os>
+          <family>windows</family>
+        </os>
+      </activation>
+      <properties>
+        <quoin.share-classes.skip>true</quoin.share-classes.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

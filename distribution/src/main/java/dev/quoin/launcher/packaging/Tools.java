@@ -50,6 +50,7 @@ public final class Tools {
         LIBRARIES.forEach((name, libraries) -> {
             if (others.contains(name)) {
                 leftOut.add("bin/" + name);
+                leftOut.add("bin/" + name + ".cmd");
                 leftOut.addAll(libraries);
             }
         });
