@@ -42,6 +42,7 @@ final class ActiveStore implements ActiveBackend {
     private final RetainedStore left = new RetainedStore();
     private @Nullable StoreDirectory home;
     private @Nullable String needed;
+    private volatile long closeMillisMax = Long.MAX_VALUE;
 
     /** Whether {@link #followConfiguration} is scheduled for the end of the running migration. */
     private boolean followsLater;
@@ -57,6 +58,14 @@ final class ActiveStore implements ActiveBackend {
     /** Limits copies of the store to this many bytes per second; 0 for no limit. */
     void copyRate(long bytesPerSecond) {
         limiter.rate(bytesPerSecond);
+    }
+
+    /**
+     * Limits how long closing a store waits for its engine, which then goes on closing in the background. Without a limit,
+     * closing waits for the last sync, however slow the disk is.
+     */
+    void closeWithin(long millis) {
+        closeMillisMax = millis;
     }
 
     /** Whether an engine is configured that is not installed. */
@@ -123,7 +132,9 @@ final class ActiveStore implements ActiveBackend {
     }
 
     private BufferedStore start(OpenEngine engine, StoreDirectory directory) throws BackendException {
-        return BufferedStore.start(engine, directory, batching, meters, limiter, this::closed);
+        BufferedStore started = BufferedStore.start(engine, directory, batching, meters, limiter, this::closed);
+        started.closeWithin(closeMillisMax);
+        return started;
     }
 
     /**

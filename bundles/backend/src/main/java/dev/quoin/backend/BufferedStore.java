@@ -46,7 +46,6 @@ import org.slf4j.LoggerFactory;
 final class BufferedStore implements StateStore {
 
     private static final Logger log = LoggerFactory.getLogger(BufferedStore.class);
-    private static final long CLOSE_MILLIS_MAX = 4_000;
 
     private final BatchQueue queue;
     private final EngineWriter writer;
@@ -60,6 +59,7 @@ final class BufferedStore implements StateStore {
     private final AtomicReference<@Nullable Migration> moving = new AtomicReference<>();
     private volatile @Nullable Checkpoint checkpoint;
     private volatile Runnable whenServing = () -> {};
+    private volatile long closeMillisMax = Long.MAX_VALUE;
 
     private BufferedStore(
             BatchQueue queue, EngineWriter writer, StoreDirectory directory, StoreMeters meters, RateLimiter limiter) {
@@ -169,6 +169,10 @@ final class BufferedStore implements StateStore {
             directory.prepare(engine, new Marker(engine.directory, old == null ? "" : old.configured()));
             directory.activate();
         });
+    }
+
+    void closeWithin(long millis) {
+        closeMillisMax = millis;
     }
 
     void batching(Batching changed) {
@@ -385,6 +389,6 @@ final class BufferedStore implements StateStore {
         }
         cancelMove("the member is stopping");
         queue.close();
-        writer.awaitEnd(CLOSE_MILLIS_MAX);
+        writer.awaitEnd(closeMillisMax);
     }
 }

@@ -37,6 +37,9 @@ public final class SwitchableBackend {
     static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.backend.ActiveBackend\"";
     static final String MOVES = "objectClass:List<String>=\"dev.quoin.api.backend.Backends\"";
 
+    /** A member closes its store during a deactivation, which must end within five seconds. */
+    private static final long CLOSE_MILLIS_MAX = 4_000;
+
     private final Disk disk;
     private final RelayedMeters relay = new RelayedMeters();
     private final ActiveStore active;
@@ -49,6 +52,7 @@ public final class SwitchableBackend {
         this.active =
                 new ActiveStore(disk, offer, new StoreMeters(relay), batching(config), config.storage$_$backend());
         active.copyRate(config.backend$_$copy$_$rate());
+        active.closeWithin(CLOSE_MILLIS_MAX);
         this.registrar = new ServiceRegistrar(context, offer, active, directory(config));
         registrar.start();
     }
