@@ -19,8 +19,8 @@ final class Footprint {
     private Footprint() {}
 
     /** A node as the quota counts it. */
-    static long quota(String path, String value) {
-        return quota(json(path)) + json(value);
+    static long quota(TreeNode node) {
+        return quota(json(node.path)) + TextSize.json(node.valueSize);
     }
 
     /** A node without a value, whose path takes so many bytes as JSON. */
@@ -29,17 +29,21 @@ final class Footprint {
     }
 
     /** A node on the heap. */
-    static long heap(String path, String value, boolean directory) {
+    static long heap(TreeNode node) {
+        return heap(node.path, TextSize.heap(node.value, node.valueSize), node.isDirectory());
+    }
+
+    private static long heap(String path, long valueBytes, boolean directory) {
         return NODE_HEAP_BYTES
                 + (directory ? DIRECTORY_HEAP_BYTES : 0)
                 + HeapSizes.string(path)
                 + HeapSizes.string(NodePath.name(path))
-                + HeapSizes.string(value);
+                + valueBytes;
     }
 
     /** A directory, which takes more than a file without a value, whose path takes so many bytes on the heap. */
     static long directoryHeap(long pathBytes, String name) {
-        return heap("", "", true)
+        return heap("", HeapSizes.string(""), true)
                 + (HeapSizes.array(pathBytes) - HeapSizes.array(0))
                 + (HeapSizes.string(name) - HeapSizes.string(""));
     }
@@ -62,22 +66,12 @@ final class Footprint {
     }
 
     private static long larger(String text) {
-        return Math.max(json(text), HeapSizes.string(text));
+        int size = TextSize.of(text);
+        return Math.max(TextSize.json(size), TextSize.heap(text, size));
     }
 
     /** Escapes take up to six bytes a character. */
     static long json(String text) {
-        long bytes = text.length();
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\' || c == '\n') {
-                bytes += 1;
-            } else if (c < ' ' || c == '<' || c == '>' || c == '&' || Character.isSurrogate(c)) {
-                bytes += 5;
-            } else if (c > 0x7f) {
-                bytes += 2;
-            }
-        }
-        return bytes;
+        return TextSize.json(TextSize.of(text));
     }
 }

@@ -1,6 +1,5 @@
 package dev.quoin.v2store;
 
-import dev.quoin.api.env.HeapSizes;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Growth;
 import java.util.ArrayDeque;
@@ -88,6 +87,7 @@ final class NodeTree {
     void setValue(TreeNode node, String value) {
         count(node, -1);
         node.value = value;
+        node.valueSize = TextSize.of(value);
         count(node, 1);
     }
 
@@ -102,7 +102,7 @@ final class NodeTree {
     }
 
     /** What setting a clean path adds at most. Takes time linear in the path, although the nodes on it take its square. */
-    V2Growth growth(String path, String value) {
+    V2Growth growth(String path, String value, int valueSize) {
         TreeNode node = root;
         long prefixChars = 0;
         long bytes = 0;
@@ -120,9 +120,10 @@ final class NodeTree {
             }
         }
         String present = node == null ? "" : node.value;
+        int presentSize = node == null ? 0 : node.valueSize;
         return new V2Growth(
-                bytes + Footprint.json(value) - Footprint.json(present),
-                heap + HeapSizes.string(value) - HeapSizes.string(present));
+                bytes + TextSize.json(valueSize) - TextSize.json(presentSize),
+                heap + TextSize.heap(value, valueSize) - TextSize.heap(present, presentSize));
     }
 
     /** The node at a clean path, or null. */
@@ -149,8 +150,8 @@ final class NodeTree {
     }
 
     private void count(TreeNode node, int sign) {
-        bytes.addAndGet(sign * Footprint.quota(node.path, node.value));
-        heapBytes.addAndGet(sign * Footprint.heap(node.path, node.value, node.isDirectory()));
+        bytes.addAndGet(sign * Footprint.quota(node));
+        heapBytes.addAndGet(sign * Footprint.heap(node));
     }
 
     static void walk(TreeNode from, Visitor visitor) {

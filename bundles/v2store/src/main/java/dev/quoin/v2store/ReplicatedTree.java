@@ -325,7 +325,9 @@ final class ReplicatedTree implements V2Store {
 
     @Override
     public V2Growth growth(String path, String value, boolean unique) {
-        return reading(() -> tree.growth(NodePath.clean(unique ? NodePath.inOrder(path, index + 1) : path), value));
+        int valueSize = TextSize.of(value);
+        return reading(() ->
+                tree.growth(NodePath.clean(unique ? NodePath.inOrder(path, index + 1) : path), value, valueSize));
     }
 
     @Override

@@ -31,10 +31,14 @@ final class TreeNode {
 
     String value;
 
+    /** The {@link TextSize} of the value. */
+    int valueSize;
+
     TreeNode(String path, boolean directory, String value, long createdIndex, long expirationNanos) {
         this.path = path;
         this.children = directory ? new TreeMap<>(NodePath.ORDER) : null;
         this.value = value;
+        this.valueSize = TextSize.of(value);
         this.createdIndex = createdIndex;
         this.modifiedIndex = createdIndex;
         this.expirationNanos = expirationNanos;
