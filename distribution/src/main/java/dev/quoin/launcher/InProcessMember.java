@@ -3,14 +3,20 @@ package dev.quoin.launcher;
 import dev.quoin.launcher.embedded.SharedActivators;
 import dev.quoin.launcher.embedded.SharedLibraries;
 import dev.quoin.launcher.flags.Launch;
+import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
+import dev.quoin.launcher.framework.ConfigurationFiles;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.launcher.process.ServerFramework;
+import dev.quoin.launcher.process.WritableDirectories;
 import dev.quoin.lib.log.EtcdLog;
+import dev.quoin.lib.log.HostLog;
+import dev.quoin.lib.log.LogLevel;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,12 +28,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.SynchronousBundleListener;
 
 /**
  * A member embedded in another program's JVM. It is configured by flags, as {@code bin/etcd} is, but it changes no
@@ -47,6 +57,7 @@ public final class InProcessMember implements AutoCloseable {
     private final List<EtcdLog> logs;
     private final SharedActivators activators;
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
+    private final Map<String, Map<String, Object>> configurations;
 
     private InProcessMember(
             Launch.Plan plan,
@@ -57,6 +68,7 @@ public final class InProcessMember implements AutoCloseable {
             SharedActivators activators,
             Map<String, String> facts) {
         this.plan = plan;
+        this.configurations = new ConcurrentSkipListMap<>(plan.configurations());
         this.bundles = bundles;
         this.cache = cache;
         this.logs = logs;
@@ -67,6 +79,7 @@ public final class InProcessMember implements AutoCloseable {
         logging.stringPropertyNames().forEach(name -> properties.put(name, logging.getProperty(name)));
         framework = ServerFramework.create(home, cache, properties, plan.log());
         framework.beforeBundles(activators::join);
+        framework.onWarning(this::warn);
         framework.whenServing(() -> serving.complete(null));
     }
 
@@ -113,6 +126,72 @@ public final class InProcessMember implements AutoCloseable {
     }
 
     /**
+     * Connects the member to its host application, and adds the checks that {@code bin/etcd} makes. Call it before {@link #start}.
+     *
+     * @param shared the properties that {@code MemberJvm} gives to the bundles
+     * @param loggers the host's loggers by name, or null to log to standard error
+     * @throws IllegalArgumentException if the flags describe a proxy, or a directory cannot be written
+     */
+    public void embed(Properties shared, @Nullable Function<String, System.Logger> loggers) {
+        try {
+            if (ProxyMode.isProxy(plan.settings())) {
+                throw new IllegalArgumentException("a proxy cannot be embedded; start it with bin/etcd");
+            }
+            WritableDirectories.check(
+                    plan.settings().text("data-dir"), plan.settings().text("wal-dir"));
+        } catch (Refusal refusal) {
+            throw new IllegalArgumentException(refusal.reason(), refusal);
+        }
+        framework.shareProperties(shared);
+        framework.require(installed -> MemberBundles.check(installed, plan.settings(), this::warn));
+        framework.beforeBundles(context -> {
+            if (loggers != null) {
+                offer(Function.class.getName(), loggers, Map.of(HostLog.SERVICE_PROPERTY, true));
+            }
+            context.addBundleListener((SynchronousBundleListener) event -> {
+                if (event.getType() == BundleEvent.STOPPING && event.getBundle().equals(context.getBundle())) {
+                    framework.failure().complete("its OSGi framework was stopped");
+                }
+            });
+            activators.join(context);
+        });
+    }
+
+    private void warn(String warning) {
+        plan.log().write(LogLevel.WARN, forHost(warning));
+    }
+
+    private static String forHost(String message) {
+        return message.replace(MemberBundles.WHERE, " to the member's features");
+    }
+
+    /**
+     * Adds a Config Admin configuration. Call it before {@link #start}.
+     *
+     * @throws IllegalArgumentException if the settings of this PID are flags
+     */
+    public void configure(String pid, Map<String, Object> settings) {
+        if (ConfigurationFiles.isSetByFlags(pid) || configurations.putIfAbsent(pid, settings) != null) {
+            throw new IllegalArgumentException("the settings of " + pid + " are flags; give them as flags");
+        }
+    }
+
+    /** Returns the values of a flag that takes a list, after defaults and the configuration file have been applied. */
+    public List<String> values(String flag) {
+        return plan.settings().list(flag);
+    }
+
+    /** Completes with the reason when the member fails or, after {@link #embed}, when its framework stops. */
+    public CompletableFuture<String> failure() {
+        return framework.failure().copy();
+    }
+
+    /** Completes with the reason when the member has ended because it was removed from its cluster. */
+    public CompletableFuture<String> retirement() {
+        return framework.retirement().copy();
+    }
+
+    /**
      * Starts the framework. Returns when all bundles are started, which is before the member serves.
      *
      * @throws IllegalStateException where a bundle cannot be started
@@ -121,9 +200,9 @@ public final class InProcessMember implements AutoCloseable {
         var unusedFailure = framework.failure().thenAccept(this::gaveUp);
         var unusedRetirement = framework.retirement().thenAccept(this::gaveUp);
         try {
-            framework.start(bundles, plan.configurations());
+            framework.start(bundles, configurations);
         } catch (Refusal refusal) {
-            throw new IllegalStateException(refusal.reason(), refusal);
+            throw new IllegalStateException(forHost(refusal.reason()), refusal);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -69,7 +70,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     private void openAll(TlsListeners tls) throws EndpointException {
-        long heap = Runtime.getRuntime().maxMemory();
+        long heap = MemberJvm.heapBytes();
         int bodyBytesMax = 2 * settings.limits().messageBytesMax();
         int clientsMax = settings.clientConnectionsMax() > 0
                 ? settings.clientConnectionsMax()

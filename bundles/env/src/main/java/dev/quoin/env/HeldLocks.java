@@ -1,5 +1,6 @@
 package dev.quoin.env;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ import java.util.List;
  * Keeps this process's file locks alive. POSIX drops a process's lock when any of its descriptors of the file is closed, so
  * a channel of a file that is locked elsewhere in this JVM stays open until that lock is released.
  *
- * <p>Locks are recorded as system properties, which the class loaders of all frameworks in the JVM share.
+ * <p>Locks are recorded in {@link MemberJvm#properties}, which the class loaders of all frameworks in the JVM share.
  */
 final class HeldLocks {
     private static final String CLAIM = "dev.quoin.locked:";
@@ -34,14 +35,14 @@ final class HeldLocks {
     }
 
     static void locked(String claim) {
-        System.setProperty(claim, "");
+        MemberJvm.properties().setProperty(claim, "");
     }
 
     /** Closes the channel that holds a lock, and then those that waited for it. */
     static void closeHolder(String claim, FileChannel channel) throws IOException {
         try {
             // While the file is open its key cannot be given to another one.
-            System.clearProperty(claim);
+            MemberJvm.properties().remove(claim);
             channel.close();
         } finally {
             closeDue();
@@ -50,7 +51,7 @@ final class HeldLocks {
 
     /** Closes any other channel, now or once its file is unlocked. */
     static void close(String claim, FileChannel channel) throws IOException {
-        if (System.getProperty(claim) == null) {
+        if (MemberJvm.properties().getProperty(claim) == null) {
             channel.close();
         } else {
             synchronized (DEFERRED) {
@@ -64,7 +65,7 @@ final class HeldLocks {
         synchronized (DEFERRED) {
             for (Iterator<Deferred> all = DEFERRED.iterator(); all.hasNext(); ) {
                 Deferred next = all.next();
-                if (DEFERRED.size() > DEFERRED_MAX || System.getProperty(next.claim()) == null) {
+                if (DEFERRED.size() > DEFERRED_MAX || MemberJvm.properties().getProperty(next.claim()) == null) {
                     all.remove();
                     next.channel().close();
                 }

@@ -1,12 +1,10 @@
 package dev.quoin.mvcc;
 
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.mvcc.values.ValueRing;
 
 /** How much direct memory a store may take for values. */
 record ValueMemory(int recentMebibytes, int rereadMebibytes) {
-
-    /** The direct memory of the process in MiB, as {@code bin/etcd} sets it. Most of it is left to the connections. */
-    private static final String DIRECT_PROPERTY = "quoin.direct-mib";
 
     private static final int MEBIBYTES_MIN = 2;
     private static final int MEBIBYTES_MAX = 1024;
@@ -18,7 +16,8 @@ record ValueMemory(int recentMebibytes, int rereadMebibytes) {
      * @throws IllegalArgumentException where a number is out of range
      */
     static ValueMemory of(KeyValueConfig config) {
-        int direct = Integer.getInteger(DIRECT_PROPERTY, Integer.MAX_VALUE);
+        // Most of the direct memory is left to the connections.
+        int direct = (int) Math.min(Integer.MAX_VALUE, MemberJvm.directBytes().orElse(Long.MAX_VALUE) >> 20);
         return new ValueMemory(
                 atMost(inRange("recent-values-mib", config.recent$_$values$_$mib()), direct / 5),
                 atMost(inRange("reread-values-mib", config.reread$_$values$_$mib()), direct / 16));

@@ -5,6 +5,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccOptions;
@@ -157,7 +158,7 @@ record ReplicatedState(
                 this::tree,
                 () -> authorizer.store().state(),
                 alarms);
-        HeapLimit heap = new HeapLimit(dependencies, Runtime.getRuntime().maxMemory());
+        HeapLimit heap = new HeapLimit(dependencies, MemberJvm.heapBytes());
         heap.observe(meters);
         return new Quota(bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().totalSize(), heap);
     }

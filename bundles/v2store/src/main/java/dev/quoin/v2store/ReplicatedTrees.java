@@ -2,6 +2,7 @@ package dev.quoin.v2store;
 
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.StoredBytes;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.v2store.V2Store;
@@ -26,7 +27,7 @@ public final class ReplicatedTrees implements V2Stores {
 
     @Activate
     public ReplicatedTrees(@Reference Clock clock) {
-        this(clock, Runtime.getRuntime().maxMemory());
+        this(clock, MemberJvm.heapBytes());
     }
 
     ReplicatedTrees(Clock clock, long heapBytes) {

@@ -22,6 +22,11 @@ public final class ConfigurationFiles {
 
     private ConfigurationFiles() {}
 
+    /** Returns whether the settings of a PID are flags, which nothing else may configure. */
+    public static boolean isSetByFlags(String pid) {
+        return pid.matches(SET_BY_FLAGS);
+    }
+
     /** The directory that {@value #VARIABLE} names, else the distribution's {@code etc}. */
     public static Path directory(Path home, Map<String, String> environment) throws Refusal {
         String named = environment.getOrDefault(VARIABLE, "");

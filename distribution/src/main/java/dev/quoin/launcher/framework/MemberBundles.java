@@ -14,7 +14,9 @@ import org.osgi.framework.Constants;
 public final class MemberBundles {
     private static final String PREFIX = "dev.quoin.";
     private static final String ENGINE_PACKAGE = "dev.quoin.api.backend";
-    private static final String WHERE = " to etc/features.cfg or QUOIN_FEATURES";
+
+    /** The part of each message that says where {@code bin/etcd} takes its features from. */
+    public static final String WHERE = " to etc/features.cfg or QUOIN_FEATURES";
 
     /** A flag that does nothing without a bundle. */
     private record Option(String flag, String bundle, String feature) {}

@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,7 +65,7 @@ public final class ServerFramework {
     private static final String READY = "dev.quoin.api.server.Ready";
     /** Handles the failure of a member while one of its bundles is updated. */
     private static final String FAILURE_HANDLER = "(quoin.role=" + ServiceRoles.FATAL_IN_OPERATION + ")";
-    /** With the framework's UUID, a system property that {@code operations} sets while {@code peer} or {@code auth} is stopped. */
+    /** With the framework's UUID, a property that {@code operations} sets while {@code peer} or {@code auth} is stopped. */
     private static final String WITHHELD = "quoin.withheld.";
 
     private final Path home;
@@ -79,6 +80,7 @@ public final class ServerFramework {
     private Consumer<String> warnings = warning -> {};
     private Runnable whenServing = () -> {};
     private Consumer<BundleContext> beforeBundles = context -> {};
+    private Properties sharedProperties = System.getProperties();
     private BundlesCheck check = bundles -> {};
 
     /** Looks at the installed bundles before any is started. */
@@ -156,7 +158,13 @@ public final class ServerFramework {
         beforeBundles = action;
     }
 
-    void require(BundlesCheck required) {
+    /** Replaces the system properties as the place where bundles keep state; see {@code MemberJvm.properties}. */
+    public void shareProperties(Properties properties) {
+        sharedProperties = properties;
+    }
+
+    /** Sets the check that the installed bundles must pass. */
+    public void require(BundlesCheck required) {
         check = required;
     }
 
@@ -185,7 +193,7 @@ public final class ServerFramework {
                     () -> started.get()
                             && framework.getState() == Bundle.ACTIVE
                             && !refresh.bundlesDown()
-                            && System.getProperty(withheld) == null,
+                            && sharedProperties.getProperty(withheld) == null,
                     FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
             context.registerService(
                     Runnable.class,

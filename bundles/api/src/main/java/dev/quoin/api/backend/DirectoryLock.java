@@ -1,5 +1,6 @@
 package dev.quoin.api.backend;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryLock implements AutoCloseable {
     /**
      * Closing any descriptor of a file drops the process's lock on it, so a second opener in this JVM must be refused before
-     * it opens the file. A system property is visible to the class loaders of all frameworks.
+     * it opens the file. {@link MemberJvm#properties} are visible to the class loaders of all frameworks.
      */
     private static final String CLAIM = "dev.quoin.locked:";
 
@@ -36,7 +37,7 @@ public final class DirectoryLock implements AutoCloseable {
      */
     public static @Nullable DirectoryLock tryLock(Path lockFile) throws IOException {
         File path = lockFile.toFile().getCanonicalFile();
-        if (System.getProperties().putIfAbsent(CLAIM + path, "") != null) {
+        if (MemberJvm.properties().putIfAbsent(CLAIM + path, "") != null) {
             return null;
         }
         DirectoryLock lock = new DirectoryLock(CLAIM + path);
@@ -68,7 +69,7 @@ public final class DirectoryLock implements AutoCloseable {
         } catch (IOException e) {
             // Nothing was written to it.
         } finally {
-            System.clearProperty(claim);
+            MemberJvm.properties().remove(claim);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.api.memory;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -43,9 +44,9 @@ public final class MemoryBudget {
     }
 
     private static long processLimit() {
-        long heap = Runtime.getRuntime().maxMemory();
-        // bin/etcd sets the property. Without the JVM's option, direct memory may be as large as the heap.
-        long direct = Long.getLong("quoin.direct-mib", heap >> 20) << 20;
+        long heap = MemberJvm.heapBytes();
+        // Without the JVM's option, direct memory may be as large as the heap.
+        long direct = MemberJvm.directBytes().orElse(heap);
         return Math.min(heap / 4, direct / 3 * 2);
     }
 

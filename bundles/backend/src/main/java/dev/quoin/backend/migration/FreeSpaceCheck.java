@@ -7,6 +7,7 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.jvm.MemberJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -78,7 +79,7 @@ public final class FreeSpaceCheck {
     }
 
     private static void requireHeap(long needed, long taken) throws MoveRefusedException {
-        long heap = Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT;
+        long heap = MemberJvm.heapBytes() / 100 * HEAP_PERCENT;
         if (needed + taken > heap) {
             throw refused("the store needs about " + mib(needed) + " of heap"
                     + (taken == 0 ? "" : " in addition to the " + mib(taken) + " of the current copy")

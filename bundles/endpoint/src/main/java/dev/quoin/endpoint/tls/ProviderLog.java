@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
 import org.slf4j.Logger;
@@ -9,19 +10,19 @@ import org.slf4j.LoggerFactory;
 final class ProviderLog {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderLog.class);
 
-    /** A system property with the provider's name. The launcher sets it when it has logged its own choice. */
+    /** The property with the provider's name. The launcher sets it when it has logged its own choice. */
     private static final String LOGGED = "quoin.tls.provider";
 
     private ProviderLog() {}
 
     static void once() {
-        if (System.getProperty(LOGGED) != null) {
+        if (MemberJvm.properties().getProperty(LOGGED) != null) {
             return;
         }
         try {
             String provider =
                     Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName();
-            if (System.setProperty(LOGGED, provider) == null) {
+            if (MemberJvm.properties().setProperty(LOGGED, provider) == null) {
                 LOG.atInfo().addKeyValue("provider", provider).log("chose the provider of TLS cryptography");
             }
         } catch (GeneralSecurityException e) {

@@ -19,7 +19,9 @@ public final class EarlyTraces implements BundleActivator {
     public void start(BundleContext context) throws ClassNotFoundException {
         // The property is restored for others in this JVM; the lock is one that all frameworks in it share.
         synchronized (System.getProperties()) {
-            boolean unset = System.getProperties().putIfAbsent(TRACKING, "false") == null;
+            // An embedded member sets no system property. It starts this activator with the system bundle's context.
+            boolean unset = context.getBundle().getBundleId() != 0
+                    && System.getProperties().putIfAbsent(TRACKING, "false") == null;
             try {
                 Class.forName(KEEPS_ONE);
             } finally {

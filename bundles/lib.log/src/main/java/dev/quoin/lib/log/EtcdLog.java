@@ -18,14 +18,15 @@ public final class EtcdLog implements AutoCloseable {
     private volatile LogLevel level;
     private final LineFormat format;
     private final LogOutput output;
-    private final Clock clock;
+    private final Clock clock = Clock.systemUTC();
     private final Sampler sampler = new Sampler();
+    private final LogSettings settings;
 
-    EtcdLog(LogLevel level, LineFormat format, LogOutput output, Clock clock) {
-        this.level = level;
-        this.format = format;
+    private EtcdLog(LogSettings settings, LogOutput output) {
+        this.settings = settings;
+        this.level = settings.level();
+        this.format = LineFormat.of(settings.form());
         this.output = output;
-        this.clock = clock;
     }
 
     /**
@@ -34,17 +35,18 @@ public final class EtcdLog implements AutoCloseable {
      * @throws IOException if a file among them cannot be opened
      */
     public static EtcdLog open(LogSettings settings) throws IOException {
-        return new EtcdLog(
-                settings.level(),
-                LineFormat.of(settings.form()),
-                LogOutput.open(settings.outputs(), settings.rotation()),
-                Clock.systemUTC());
+        return new EtcdLog(settings, LogOutput.open(settings.outputs(), settings.rotation()));
     }
 
     /** A log to standard error, for when the outputs asked for cannot be opened. */
     static EtcdLog standardError(LogSettings settings) {
-        return new EtcdLog(
-                settings.level(), LineFormat.of(settings.form()), LogOutput.standardError(), Clock.systemUTC());
+        return new EtcdLog(settings, LogOutput.standardError());
+    }
+
+    /** Returns the host application's logger that replaces the outputs, or null if there is none. */
+    @Nullable
+    HostLog host(String loggerName) {
+        return HostLog.of(loggerName, settings);
     }
 
     /** Whether a logger of this name is one of Quoin's own. */
@@ -76,24 +78,34 @@ public final class EtcdLog implements AutoCloseable {
 
     /** Writes a line with fields given as key, value, key, value. */
     public void write(LogLevel lineLevel, String caller, String message, @Nullable Object... keysAndValues) {
-        if (lineLevel.compareTo(level) < 0) {
+        HostLog host = host(OURS + caller.replace('/', '.'));
+        if (host == null ? lineLevel.compareTo(level) < 0 : !host.isEnabled(lineLevel)) {
             return;
         }
         LogLine.Field[] fields = new LogLine.Field[keysAndValues.length / 2];
         for (int i = 0; i < fields.length; i++) {
             fields[i] = new LogLine.Field(String.valueOf(keysAndValues[2 * i]), keysAndValues[2 * i + 1]);
         }
-        write(lineLevel, caller, message, List.of(fields), null);
+        write(host, lineLevel, caller, message, List.of(fields), null);
     }
 
     void write(
-            LogLevel lineLevel, String caller, String message, List<LogLine.Field> fields, @Nullable Throwable cause) {
+            @Nullable HostLog host,
+            LogLevel lineLevel,
+            String caller,
+            String message,
+            List<LogLine.Field> fields,
+            @Nullable Throwable cause) {
         Instant now = clock.instant();
         if (!sampler.admits(lineLevel, message, now.getEpochSecond())) {
             return;
         }
         if (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (host != null) {
+            host.write(lineLevel, message, fields, cause);
+            return;
         }
         StringBuilder buffer = BUFFER.get();
         buffer.setLength(0);

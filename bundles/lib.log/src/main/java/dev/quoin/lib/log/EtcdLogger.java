@@ -23,6 +23,7 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
     private static final long serialVersionUID = 1;
 
     private final transient EtcdLog log;
+    private final transient @Nullable HostLog host;
     private final boolean ours;
     private final String caller;
     private final @Nullable LogLevel ownLevel;
@@ -30,6 +31,7 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
     EtcdLogger(String loggerName, EtcdLog log) {
         this.name = loggerName;
         this.log = log;
+        this.host = log.host(loggerName);
         this.ours = EtcdLog.isOurs(loggerName);
         this.caller = callerOf(loggerName);
         this.ownLevel = AmbientProperties.loggerLevels().of(loggerName);
@@ -71,6 +73,9 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
     }
 
     private boolean isEnabled(LogLevel level) {
+        if (host != null) {
+            return host.isEnabled(level);
+        }
         return (ownLevel == null ? log.threshold(ours) : ownLevel).compareTo(level) <= 0;
     }
 
@@ -118,7 +123,7 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
         String text = arguments == null || arguments.length == 0
                 ? String.valueOf(message)
                 : MessageFormatter.basicArrayFormat(message, arguments);
-        log.write(fatal ? LogLevel.FATAL : of(level), caller, text, fields, cause);
+        log.write(host, fatal ? LogLevel.FATAL : of(level), caller, text, fields, cause);
     }
 
     private static LogLevel of(Level level) {

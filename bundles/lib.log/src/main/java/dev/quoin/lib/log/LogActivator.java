@@ -3,8 +3,10 @@ package dev.quoin.lib.log;
 import java.io.IOException;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.Function;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -18,7 +20,8 @@ public final class LogActivator implements BundleActivator {
     private static volatile boolean stopped;
 
     @Override
-    public void start(BundleContext context) throws IOException {
+    public void start(BundleContext context) throws IOException, InvalidSyntaxException {
+        useHostLog(context);
         Properties given = new Properties();
         for (String name : NAMES) {
             String value = context.getProperty(name);
@@ -36,6 +39,13 @@ public final class LogActivator implements BundleActivator {
         } catch (NoClassDefFoundError e) {
             // The import is optional. Without the package, SCR and Config Admin print to standard error.
             LoggerFactory.getLogger(LogActivator.class).debug("the OSGi Log Service API is not installed", e);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the service property stands for the type arguments
+    private static void useHostLog(BundleContext context) throws InvalidSyntaxException {
+        for (var reference : context.getServiceReferences(Function.class, "(" + HostLog.SERVICE_PROPERTY + "=*)")) {
+            HostLog.use(context.getService(reference));
         }
     }
 

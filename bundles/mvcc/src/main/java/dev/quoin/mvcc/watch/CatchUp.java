@@ -1,6 +1,7 @@
 package dev.quoin.mvcc.watch;
 
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.mvcc.work.Workers;
 import dev.quoin.mvcc.work.Workers.Worker;
@@ -42,8 +43,7 @@ final class CatchUp {
     private static final long LAST_STEP = 16;
 
     /** Most encoded bytes of one revision for one watcher. A response cannot be cut within a revision. */
-    static final long REVISION_BYTES_MAX =
-            Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 12);
+    static final long REVISION_BYTES_MAX = Math.min(1 << 30, MemberJvm.heapBytes() / 12);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(CatchUp.class);
 

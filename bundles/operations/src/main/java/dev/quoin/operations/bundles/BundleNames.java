@@ -1,11 +1,12 @@
 package dev.quoin.operations.bundles;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * A set of bundle names in a system property, which outlives an update of this bundle but not the process.
+ * A set of bundle names in {@link MemberJvm#properties}, which outlive an update of this bundle but not the process.
  */
 public final class BundleNames {
     private final String property;
@@ -29,7 +30,7 @@ public final class BundleNames {
     }
 
     List<String> names() {
-        String names = System.getProperty(property);
+        String names = MemberJvm.properties().getProperty(property);
         return names == null ? List.of() : List.of(names.split(",", -1));
     }
 
@@ -49,9 +50,9 @@ public final class BundleNames {
 
     private void store(Set<String> names) {
         if (names.isEmpty()) {
-            System.clearProperty(property);
+            MemberJvm.properties().remove(property);
         } else {
-            System.setProperty(property, String.join(",", names));
+            MemberJvm.properties().setProperty(property, String.join(",", names));
         }
     }
 }

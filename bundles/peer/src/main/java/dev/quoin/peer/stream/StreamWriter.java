@@ -1,6 +1,7 @@
 package dev.quoin.peer.stream;
 
 import dev.quoin.api.endpoint.HttpResponder.HttpBody;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.peer.wire.Chunk;
 import dev.quoin.peer.wire.FrameEncoder;
@@ -31,8 +32,8 @@ public final class StreamWriter {
      * Twice the entry data that a leader has in flight to a follower, because this queue also counts the entries' headers.
      * An overflow on a slow link would make the leader send all of it again.
      */
-    private static final long APPEND_BYTES_WAITING_MAX = Math.max(
-            BYTES_WAITING_MAX, Math.min(128L << 20, Runtime.getRuntime().maxMemory() / 16));
+    private static final long APPEND_BYTES_WAITING_MAX =
+            Math.max(BYTES_WAITING_MAX, Math.min(128L << 20, MemberJvm.heapBytes() / 16));
 
     /** The bytes written between two checks that the connection is writable. */
     private static final int BATCH_BYTES = 256 << 10;

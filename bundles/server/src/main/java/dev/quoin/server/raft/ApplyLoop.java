@@ -1,5 +1,6 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.server.concurrent.MemberExecutors;
@@ -27,7 +28,7 @@ public final class ApplyLoop {
      */
     static final int WAITING_MAX = 4_096;
 
-    static final long WAITING_BYTES_MAX = Math.min(64, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
+    static final long WAITING_BYTES_MAX = Math.min(64, (MemberJvm.heapBytes() >> 20) / 8) << 20;
 
     private final SerialExecutor executor;
     private final ReentrantLock applying = new ReentrantLock();

@@ -1,5 +1,6 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,12 +13,10 @@ public final class LogBacklog {
     public static final int SMALL_ENTRY_BYTES = 1 << 10;
 
     /** A snapshot is due after this many bytes of log: the same for every heap from 512 MiB on. */
-    public static final long INTERVAL_BYTES =
-            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+    public static final long INTERVAL_BYTES = Math.min(32L << 20, MemberJvm.heapBytes() / 16);
 
     /** This many bytes of log stay in memory after a snapshot, for followers that lag. */
-    public static final long RETAINED_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+    public static final long RETAINED_BYTES = Math.min(64L << 20, MemberJvm.heapBytes() / 16);
 
     /** How long entries are kept for a reader of the log after its last request. */
     private static final long READER_NANOS = 60_000_000_000L;

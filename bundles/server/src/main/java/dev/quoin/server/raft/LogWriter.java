@@ -1,5 +1,6 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.Raft;
@@ -32,8 +33,7 @@ public final class LogWriter {
     private final AtomicReference<HardState> pending = new AtomicReference<>(HardState.EMPTY);
     private volatile HardState written = HardState.EMPTY;
     private volatile long bytesWritten;
-    private final LogBacklog backlog =
-            new LogBacklog(() -> bytesWritten, Runtime.getRuntime().maxMemory());
+    private final LogBacklog backlog = new LogBacklog(() -> bytesWritten, MemberJvm.heapBytes());
 
     /**
      * @param snapshots keeps snapshots from the leader

@@ -1,5 +1,6 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
 import dev.quoin.server.concurrent.SerialExecutor;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 final class MessageInbox {
 
     private static final int WAITING_MAX = 4_096;
-    static final long WAITING_BYTES_MAX = Math.min(128, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
+    static final long WAITING_BYTES_MAX = Math.min(128, (MemberJvm.heapBytes() >> 20) / 8) << 20;
 
     private final SerialExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
