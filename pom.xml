@@ -84,6 +84,7 @@
     <module>distribution</module>
     <module>distribution/custom-distribution</module>
     <module>distribution/bom</module>
+    <module>distribution/kits/embedded</module>
     <module>distribution/kits/junit/jupiter-default</module>
     <module>distribution/kits/junit</module>
     <module>distribution/kits/exam</module>

@@ -59,6 +59,7 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>profiling</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>proxy</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>quoin-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-exam</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>

@@ -15,7 +15,6 @@
 
   <!-- Not installed in a framework: a plain jar that carries the distribution and needs JUnit alone. -->
   <properties>
-    <quoin.home>${project.basedir}/../../target/quoin</quoin.home>
     <jetcd.version>0.8.7</jetcd.version>
   </properties>
 
@@ -26,10 +25,10 @@
       <version>${project.version}</version>
       <type>pom</type>
     </dependency>
-    <!-- Built before: its target folder is what the jar carries. -->
+    <!-- Its package runtime is copied into this jar. As a dependency it would bring gRPC and SLF4J into the user's tests. -->
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>distribution</artifactId>
+      <artifactId>quoin-embedded</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
       <exclusions>
@@ -65,32 +64,17 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>../embedded/target/classes</directory>
+        <includes>
+          <include>dev/quoin/embedded/runtime/*</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>distribution</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/main/assembly/distribution.xml</descriptor>
-              </descriptors>
-              <outputDirectory>${project.build.outputDirectory}/dev/quoin/junit</outputDirectory>
-              <finalName>distribution</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <!-- Jars are compressed already: stored, they are unpacked in no time. -->
-              <recompressZippedFiles>false</recompressZippedFiles>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -1,5 +1,6 @@
 package dev.quoin.junit;
 
+import dev.quoin.embedded.runtime.Launched;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

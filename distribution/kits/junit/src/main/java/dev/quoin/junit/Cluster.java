@@ -1,5 +1,7 @@
 package dev.quoin.junit;
 
+import dev.quoin.embedded.runtime.OwnThread;
+import dev.quoin.embedded.runtime.TemporaryDirectory;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * A test cluster whose members run in this JVM, each on its own ports. It is thread-safe.
  *
  * <p>Close a cluster that you have started, to release its threads, files and ports. A cluster from the {@link Quoin}
- * annotation is closed automatically.
+ * annotation is closed automatically, and any other when the JVM ends.
  */
 public final class Cluster implements AutoCloseable {
     /** The maximum number of members, which is the largest cluster size that etcd recommends. */
@@ -21,13 +23,13 @@ public final class Cluster implements AutoCloseable {
     private static final long LEADER_SECONDS_MAX = 30;
     private static final long POLL_NANOS = 5_000_000;
 
-    private final Installation installation;
+    private final SharedInstallation shared;
     private final TemporaryDirectory directory;
     private final List<Member> members;
-    private boolean closed;
+    private volatile boolean closed;
 
-    Cluster(Installation installation, TemporaryDirectory directory, List<Member> members) {
-        this.installation = installation;
+    Cluster(SharedInstallation shared, TemporaryDirectory directory, List<Member> members) {
+        this.shared = shared;
         this.directory = directory;
         this.members = List.copyOf(members);
     }
@@ -39,6 +41,18 @@ public final class Cluster implements AutoCloseable {
      */
     public static ClusterBuilder of(int members) {
         return new ClusterBuilder(members);
+    }
+
+    /**
+     * Returns the {@linkplain Quoin#shared shared cluster} of a test class, and starts it if necessary. Use it where JUnit
+     * passes no parameters, such as in Spring's {@code @DynamicPropertySource} methods. Do not close the cluster.
+     *
+     * @throws IllegalArgumentException if the class has no {@link Quoin} annotation, or does not share its cluster
+     * @throws ClusterException if a member fails to start
+     */
+    public static Cluster sharedBy(Class<?> testClass) {
+        return AnnotatedClusters.shared(testClass)
+                .orElseThrow(() -> new IllegalArgumentException("add @Quoin(shared = true) to " + testClass.getName()));
     }
 
     /** Returns the members, running or not, in the order of their names. */
@@ -57,17 +71,19 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Returns the leader, blocking until there is one.
+     * Returns the leader, blocking until there is exactly one. An isolated member is never returned, unless it is the
+     * only member of the cluster.
      *
      * @throws ClusterException if there is no leader within 30 seconds
      */
     public Member leader() {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS_MAX);
         do {
-            for (Member member : members) {
-                if (member.isLeader()) {
-                    return member;
-                }
+            List<Member> leaders = members.stream()
+                    .filter(member -> (members.size() == 1 || !member.isIsolated()) && member.isLeader())
+                    .toList();
+            if (leaders.size() == 1) {
+                return leaders.get(0);
             }
             LockSupport.parkNanos(POLL_NANOS);
         } while (System.nanoTime() < end);
@@ -120,12 +136,13 @@ public final class Cluster implements AutoCloseable {
     private void all(String what, Work work) {
         List<CompletableFuture<Member>> parts = new ArrayList<>();
         for (Member member : members) {
-            parts.add(OwnThread.start("quoin-" + what + "-" + member.name(), installation.loader(), work.on(member)));
+            parts.add(OwnThread.start(
+                    "quoin-" + what + "-" + member.name(), shared.installation().loader(), work.on(member)));
         }
         ClusterException first = null;
         for (CompletableFuture<Member> part : parts) {
             try {
-                OwnThread.await(part);
+                OwnThread.await(part, ClusterException::of);
             } catch (ClusterException e) {
                 if (first == null) {
                     first = e;
@@ -141,19 +158,21 @@ public final class Cluster implements AutoCloseable {
 
     /** Stops all members and deletes their data and logs, blocking until that is done. Further calls do nothing. */
     @Override
-    public void close() {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
+    public synchronized void close() {
+        if (closed) {
+            return;
         }
-        try {
+        closed = true;
+        try (directory) {
             stopAll();
         } finally {
-            directory.close();
-            Installation.release();
+            shared.closed(this);
+            SharedInstallation.release();
         }
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     @Override

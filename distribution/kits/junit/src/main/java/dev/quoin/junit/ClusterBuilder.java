@@ -1,5 +1,6 @@
 package dev.quoin.junit;
 
+import dev.quoin.embedded.runtime.TemporaryDirectory;
 import dev.quoin.junit.MemberPlace.Shared;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,16 @@ import java.util.stream.Collectors;
 public final class ClusterBuilder {
     private static final int ATTEMPTS_MAX = 3;
     private static final String PORT_TAKEN = "address already in use";
+    private static final List<String> DEFAULT_FEATURES = List.of(
+            "storage-xodus",
+            "storage-mvstore",
+            "storage-memory",
+            "cluster",
+            "auth",
+            "api-v3",
+            "api-v2",
+            "gateway",
+            "client");
     private static final Set<String> OURS = Set.of(
             "name",
             "data-dir",
@@ -138,25 +149,27 @@ public final class ClusterBuilder {
         return List.copyOf(all);
     }
 
-    /** Empty for the default features, which include these. */
     private List<String> allFeatures() {
+        if (features.isEmpty()) {
+            return DEFAULT_FEATURES;
+        }
         List<String> all = new ArrayList<>(features);
-        if (!features.isEmpty() && !rootPassword.isEmpty()) {
+        if (!rootPassword.isEmpty()) {
             all.addAll(List.of("auth", "api-v3"));
         }
-        if (!features.isEmpty() && v2) {
+        if (v2) {
             all.add("api-v2");
         }
         return List.copyOf(all);
     }
 
     private Cluster build() {
-        Installation installation = Installation.acquire();
-        TemporaryDirectory directory = TemporaryDirectory.create("quoin-cluster-");
+        SharedInstallation common = SharedInstallation.acquire();
+        TemporaryDirectory directory = TemporaryDirectory.create(TemporaryDirectory.defaultParent(), "quoin-cluster-");
         List<MemberPlace> places = new ArrayList<>();
         for (int i = 0; i < members; i++) {
             String name = "m" + i;
-            places.add(new MemberPlace(name, directory.path().resolve(name), tls, installation.ports()));
+            places.add(new MemberPlace(name, directory.path().resolve(name), tls, common.ports()));
         }
         String initial = places.stream()
                 .map(place -> place.name() + "=" + place.peerUrl())
@@ -164,11 +177,13 @@ public final class ClusterBuilder {
         Shared shared = new Shared(initial, tls, allFlags(), allFeatures(), List.copyOf(bundles));
         places.forEach(place -> place.share(shared));
         Delays delays = new Delays();
-        return new Cluster(
-                installation,
+        Cluster cluster = new Cluster(
+                common,
                 directory,
                 places.stream()
-                        .map(place -> new Member(place, installation, delays))
+                        .map(place -> new Member(place, common.installation(), delays))
                         .toList());
+        common.opened(cluster);
+        return cluster;
     }
 }

@@ -10,4 +10,10 @@ public final class ClusterException extends RuntimeException {
     ClusterException(String message, Throwable cause) {
         super(message, cause);
     }
+
+    static ClusterException of(Throwable cause) {
+        return cause instanceof ClusterException known
+                ? known
+                : new ClusterException(String.valueOf(cause.getMessage()), cause);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.junit;
 
+import dev.quoin.embedded.runtime.TemporaryDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

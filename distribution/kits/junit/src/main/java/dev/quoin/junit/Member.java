@@ -1,5 +1,8 @@
 package dev.quoin.junit;
 
+import dev.quoin.embedded.runtime.Installation;
+import dev.quoin.embedded.runtime.OwnThread;
+import dev.quoin.embedded.runtime.TemporaryDirectory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,6 +177,11 @@ public final class Member {
         return apart("service", () -> Optional.ofNullable(type.cast(running().service(type.getName(), filter))));
     }
 
+    boolean isIsolated() {
+        MemberRun current = run;
+        return current != null && current.isIsolated();
+    }
+
     interface AuthStep {
         void run(AuthCalls calls) throws Exception;
     }
@@ -186,7 +194,8 @@ public final class Member {
     }
 
     private <T> T apart(String what, Callable<T> work) {
-        return OwnThread.await(OwnThread.start("quoin-" + what + "-" + name(), installation.loader(), work));
+        return OwnThread.await(
+                OwnThread.start("quoin-" + what + "-" + name(), installation.loader(), work), ClusterException::of);
     }
 
     /** On the caller's thread. */

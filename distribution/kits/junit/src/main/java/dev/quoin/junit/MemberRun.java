@@ -1,5 +1,7 @@
 package dev.quoin.junit;
 
+import dev.quoin.embedded.runtime.Installation;
+import dev.quoin.embedded.runtime.Launched;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +27,7 @@ final class MemberRun {
 
     private final Launched launched;
     private final MemberPlace place;
-    private @Nullable Runnable isolation;
+    private volatile @Nullable Runnable isolation;
 
     private MemberRun(Launched launched, MemberPlace place) {
         this.launched = launched;
@@ -79,6 +81,11 @@ final class MemberRun {
             Runnable presence = () -> {};
             isolation = launched.offer(Runnable.class, presence, ISOLATED);
         }
+    }
+
+    /** May be called on any thread. */
+    boolean isIsolated() {
+        return isolation != null;
     }
 
     void heal() {

@@ -48,4 +48,13 @@ public @interface Quoin {
 
     /** Jars of further bundles, relative to the working directory. They are started in each member's framework. */
     String[] bundles() default {};
+
+    /**
+     * Whether all classes and methods with an equal annotation use one cluster, which runs until the JVM ends. They see each
+     * other's keys and faults.
+     *
+     * <p>Spring tests that inherit this annotation from one base class share a cluster in any case, because Spring reuses their
+     * application context with the clients in it. Those with {@code @DirtiesContext} on the class do not.
+     */
+    boolean shared() default false;
 }

@@ -1,11 +1,8 @@
 package dev.quoin.junit;
 
 import java.lang.reflect.AnnotatedElement;
-import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -14,9 +11,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
-import org.junit.platform.commons.support.AnnotationSupport;
 
-/** What {@link Quoin} stands for. The cluster lives in the store of the class or the method, and ends with it. */
+/** What {@link Quoin} stands for. A cluster that is not shared ends with the store of its class or method. */
 final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(QuoinExtension.class);
 
@@ -30,32 +26,23 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
         startWhereAsked(context);
     }
 
-    private static void startWhereAsked(ExtensionContext context) {
-        Optional<AnnotatedElement> element = context.getElement();
-        Optional<Quoin> asked = element.flatMap(it -> AnnotationSupport.findAnnotation(it, Quoin.class));
-        if (asked.isEmpty()) {
-            return;
-        }
-        // Held until the last class is done, so that the distribution is unpacked once.
-        once(context.getRoot().getStore(NAMESPACE), HeldInstallation.class, key -> new HeldInstallation());
-        context.getStore(NAMESPACE).put(HeldCluster.class, new HeldCluster(start(asked.orElseThrow())));
+    /** Returns the cluster of this very class or method, which the first call starts, or empty if it has no annotation. */
+    private static Optional<Cluster> startWhereAsked(ExtensionContext context) {
+        return context.getElement()
+                .flatMap(element -> AnnotatedClusters.annotation(element)
+                        .map(asked -> AnnotatedClusters.shared(element).orElseGet(() -> own(context, element, asked))));
     }
 
-    private static Cluster start(Quoin asked) {
-        ClusterBuilder builder = Cluster.of(asked.members())
-                .flags(asked.flags())
-                .tls(asked.autoTls() ? Tls.auto() : Tls.off())
-                .features(asked.features())
-                .bundles(Stream.of(asked.bundles()).map(Path::of).toArray(Path[]::new));
-        if (!asked.rootPassword().isEmpty()) {
-            builder.auth(asked.rootPassword());
-        }
-        return (asked.v2() ? builder.v2() : builder).start();
+    private static Cluster own(ExtensionContext context, AnnotatedElement element, Quoin asked) {
+        // Held until the last class is done, so that the distribution is unpacked once.
+        once(context.getRoot(), HeldInstallation.class, HeldInstallation.class, HeldInstallation::new);
+        return once(context, element, HeldCluster.class, () -> new HeldCluster(AnnotatedClusters.start(asked)))
+                .cluster();
     }
 
     @SuppressWarnings("deprecation") // its successor is missing in JUnit 5
-    private static <T> void once(Store store, Class<T> type, Function<Class<T>, T> maker) {
-        store.getOrComputeIfAbsent(type, maker, type);
+    private static <T> T once(ExtensionContext context, Object key, Class<T> type, Supplier<T> maker) {
+        return context.getStore(NAMESPACE).getOrComputeIfAbsent(key, absent -> maker.get(), type);
     }
 
     @Override
@@ -66,14 +53,15 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        @Nullable HeldCluster held = context.getStore(NAMESPACE).get(HeldCluster.class, HeldCluster.class);
-        if (held == null) {
-            throw new ParameterResolutionException(
-                    "no @Quoin on the class or the method of " + parameter.getDeclaringExecutable());
-        }
-        return parameter.getParameter().getType() == Cluster.class
-                ? held.cluster()
-                : held.cluster().member(0);
+        Cluster cluster = nearest(context)
+                .orElseThrow(() -> new ParameterResolutionException(
+                        "no @Quoin on the class or the method of " + parameter.getDeclaringExecutable()));
+        return parameter.getParameter().getType() == Cluster.class ? cluster : cluster.member(0);
+    }
+
+    /** This may start the cluster: with the lifecycle {@code PER_CLASS}, the constructor runs before {@link #beforeAll}. */
+    private static Optional<Cluster> nearest(ExtensionContext context) {
+        return startWhereAsked(context).or(() -> context.getParent().flatMap(QuoinExtension::nearest));
     }
 
     /** Closed by JUnit with the store that it is in. */
@@ -89,12 +77,12 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     @SuppressWarnings("deprecation") // JUnit before 5.13 needs CloseableResource; later ones warn without AutoCloseable
     private static final class HeldInstallation implements Store.CloseableResource, AutoCloseable {
         HeldInstallation() {
-            Installation.acquire();
+            SharedInstallation.acquire();
         }
 
         @Override
         public void close() {
-            Installation.release();
+            SharedInstallation.release();
         }
     }
 }

@@ -72,6 +72,7 @@ class FaultsTest {
         try (Cluster cluster = Cluster.of(3).start()) {
             Member isolated = cluster.leader();
             isolated.isolate();
+            assertThat(cluster.leader()).isNotSameAs(isolated);
             try (KeyClient alone = KeyClient.of(isolated)) {
                 assertThatThrownBy(() -> alone.put("lost", 2_000))
                         .isInstanceOfAny(TimeoutException.class, ExecutionException.class);

@@ -2,6 +2,7 @@ package dev.quoin.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,8 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NothingLeftTest {
     private static final long WAIT_NANOS = 60_000_000_000L;
@@ -34,6 +38,7 @@ class NothingLeftTest {
                 paths.add(member.dataDirectory().toString());
                 assertThat(member.dataDirectory()).isDirectory();
             }
+            assertThat(temporary()).hasSizeGreaterThan(filesBefore.size());
             cluster.leader().kill();
         }
         assertThat(temporary()).isEqualTo(filesBefore);
@@ -47,9 +52,42 @@ class NothingLeftTest {
         assertThat(paths).noneMatch(path -> Files.exists(Path.of(path)));
     }
 
+    /** A program that ends without closing its cluster. */
+    static final class Forgetful {
+        public static void main(String[] arguments) {
+            Cluster.of(1).features("storage-memory", "api-v3").start();
+            System.exit(0);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aClusterThatIsNeverClosedIsDeletedWhenTheJvmEnds(@TempDir Path directory) throws Exception {
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        Path log = directory.resolve("log");
+        Process program = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.io.tmpdir=" + temporary,
+                        "-cp",
+                        String.join(File.pathSeparator, "target/classes", "target/test-classes"),
+                        Forgetful.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(program.waitFor(3, TimeUnit.MINUTES)).isTrue();
+            assertThat(program.exitValue()).as("%s", Files.readString(log)).isZero();
+            assertThat(temporary).isEmptyDirectory();
+        } finally {
+            program.destroyForcibly();
+        }
+    }
+
     private static Set<String> temporary() throws IOException {
         Set<String> names = new TreeSet<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(TEMPORARY, "quoin-{junit,cluster}-*")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                TEMPORARY, "quoin-{junit,cluster}-" + ProcessHandle.current().pid() + "-*")) {
             files.forEach(file -> names.add(file.toString()));
         }
         return names;

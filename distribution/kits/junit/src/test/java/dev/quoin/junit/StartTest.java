@@ -17,12 +17,12 @@ class StartTest {
     /** As with {@link Quoin}: what was unpacked stays for the next class. */
     @BeforeAll
     static void hold() {
-        Installation.acquire();
+        SharedInstallation.acquire();
     }
 
     @AfterAll
     static void letGo() {
-        Installation.release();
+        SharedInstallation.release();
     }
 
     @Test

@@ -11,12 +11,15 @@ import aQute.bnd.osgi.Processor;
 import aQute.bnd.service.diff.Tree;
 import aQute.bnd.service.diff.Type;
 import aQute.lib.json.JSONCodec;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -49,6 +52,21 @@ final class BaselineTest {
             assertThat(child(released, Type.API).children).isNotEmpty();
             assertThat(mismatches(built, released)).isEmpty();
         }
+    }
+
+    /** These are plain jars without package versions, so their baseline is the list of their signatures. */
+    @ParameterizedTest
+    @ValueSource(strings = {"embedded", "junit"})
+    void theApiOfAKitOnlyGrows(String name) throws IOException {
+        Path file = BASELINES.resolve(name + ".txt");
+        BuiltBundle kit = BuiltBundle.of(name);
+        NavigableSet<String> built = Signatures.of(kit.classes(), kit.rootPackage()::equals);
+        if (System.getProperty("baseline") != null) {
+            Files.write(file, built);
+        }
+        NavigableSet<String> recorded = new TreeSet<>(Files.readAllLines(file));
+        assertThat(recorded).isNotEmpty();
+        assertThat(Signatures.breaks(recorded, built)).isEmpty();
     }
 
     @Test

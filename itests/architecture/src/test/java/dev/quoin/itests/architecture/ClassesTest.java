@@ -25,6 +25,7 @@ final class ClassesTest {
     /** Libraries of ours that their users embed. */
     private static final Set<String> EMBEDDED = Set.of(
             "dev.quoin.kubernetes",
+            "dev.quoin.embedded.runtime",
             "dev.quoin.etcdctl.cli",
             "dev.quoin.settings.update",
             "dev.quoin.calls",

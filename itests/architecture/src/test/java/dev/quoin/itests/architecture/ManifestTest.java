@@ -50,8 +50,8 @@ final class ManifestTest {
             "operations",
             "shell");
     /** Who may use the client library. */
-    private static final Set<String> CLIENTS =
-            Set.of("client", "proxy", "discovery", "etcdctl", "ctl", "singleton", "config", "rsa.discovery");
+    private static final Set<String> CLIENTS = Set.of(
+            "client", "embedded", "proxy", "discovery", "etcdctl", "ctl", "singleton", "config", "rsa.discovery");
     /** Who may use the generated messages alone. */
     private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store", "limits");
 

@@ -1,4 +1,4 @@
-package dev.quoin.junit;
+package dev.quoin.embedded.runtime;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +37,7 @@ final class LibraryLoader extends URLClassLoader {
     private volatile int latest;
 
     private LibraryLoader(URL[] jars) {
-        super("quoin-junit", jars, getPlatformClassLoader());
+        super("quoin-embedded", jars, getPlatformClassLoader());
     }
 
     /** Opens the jars; {@link #close} closes them. */
@@ -60,6 +60,9 @@ final class LibraryLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (name.equals("jdk.jfr.FlightRecorder") && isCalledByNetty()) {
+            throw new ClassNotFoundException(name);
+        }
         synchronized (getClassLoadingLock(name)) {
             Class<?> known = findLoadedClass(name);
             if (known != null) {
@@ -69,6 +72,16 @@ final class LibraryLoader extends URLClassLoader {
             Class<?> found = library == null ? null : find(name, library);
             return found == null ? super.loadClass(name, resolve) : found;
         }
+    }
+
+    /**
+     * Netty's Flight Recorder events would keep this class loader for ever. Netty does without them if it finds no recorder; the
+     * only other switch is a system property, which would affect the host's Netty too.
+     */
+    private static boolean isCalledByNetty() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(
+                        frame -> frame.getClassName().endsWith("netty.util.internal.PlatformDependent")));
     }
 
     /** What the JDK does not have. */

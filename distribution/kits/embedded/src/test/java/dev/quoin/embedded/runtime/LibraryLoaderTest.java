@@ -1,4 +1,4 @@
-package dev.quoin.junit;
+package dev.quoin.embedded.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -17,19 +17,16 @@
       <directory>${quoin.home}</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
+        <include>LICENSE</include>
+        <include>NOTICE</include>
+        <include>licenses/**</include>
+        <include>etc/features.cfg</include>
         <include>features/*.xml</include>
         <include>system/**/*.jar</include>
         <include>lib/lib.log.jar</include>
         <include>lib/org.apache.felix.framework.jar</include>
         <include>lib/settings.jar</include>
         <include>lib/snakeyaml.jar</include>
-      </includes>
-    </fileSet>
-    <fileSet>
-      <directory>src/main/assembly</directory>
-      <outputDirectory>etc</outputDirectory>
-      <includes>
-        <include>features.cfg</include>
       </includes>
     </fileSet>
   </fileSets>

@@ -1,0 +1,98 @@
+package dev.quoin.embedded;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.ClientBuilder;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of a Quoin or etcd cluster that runs inside this JVM, with its own class loader. It is thread-safe.
+ *
+ * <p>It logs to the application's SLF4J. It never exits the JVM, handles a signal, adds a shutdown hook, sets a system property
+ * or installs a security provider, so the application must {@link #close} it, and should react to its {@link #failure}.
+ */
+public final class EmbeddedMember implements AutoCloseable {
+    private final Lifecycle lifecycle;
+    private final ClientUrls urls;
+    private final Consumer<ClientBuilder> clientSettings;
+    private @Nullable Client client;
+    private boolean closed;
+
+    EmbeddedMember(Lifecycle lifecycle, ClientUrls urls, Consumer<ClientBuilder> clientSettings) {
+        this.lifecycle = lifecycle;
+        this.urls = urls;
+        this.clientSettings = clientSettings;
+    }
+
+    /** Returns a new builder. It needs at least a data directory or a configuration file. */
+    public static MemberBuilder builder() {
+        return new MemberBuilder();
+    }
+
+    /**
+     * Returns a future that completes when the member first serves clients, which requires a majority of its cluster. It fails
+     * with a {@link MemberException} if the member fails or is closed before that. Callbacks may block.
+     */
+    public CompletableFuture<Void> ready() {
+        return lifecycle.ready();
+    }
+
+    /**
+     * Returns a future that completes with the reason when the member has stopped by itself, where {@code bin/etcd} would exit.
+     * Its ports and files have been released by then, unless {@link #close} throws. If the member is closed first, the future
+     * fails with a {@link java.util.concurrent.CancellationException} as its cause. Callbacks may block, and may close the member.
+     */
+    public CompletableFuture<MemberException> failure() {
+        return lifecycle.failure();
+    }
+
+    /** Returns the client URLs that the member advertises, for any etcd client. */
+    public List<URI> clientUrls() {
+        return urls.advertised().stream().map(URI::create).toList();
+    }
+
+    /**
+     * Returns the client of this member, which is created by the first call and closed with the member. It connects to a client
+     * URL and has no special rights: give it TLS files and credentials with {@link MemberBuilder#client}.
+     *
+     * @throws IllegalStateException if the member is closed
+     */
+    public synchronized Client client() {
+        if (closed) {
+            throw new IllegalStateException("the member is closed");
+        }
+        if (client == null) {
+            ClientBuilder builder = Client.builder().endpoints(urls.local()).proxyVariables(Map.of());
+            clientSettings.accept(builder);
+            client = builder.build();
+        }
+        return client;
+    }
+
+    /**
+     * Closes the client, transfers leadership if the member leads, and stops the member. It blocks uninterruptibly until the
+     * member's ports, files and threads are released. The data directory stays. It may be called more than once.
+     *
+     * @throws MemberException if a bundle does not stop
+     */
+    @Override
+    public void close() {
+        Client open;
+        synchronized (this) {
+            closed = true;
+            open = client;
+            client = null;
+        }
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } finally {
+            lifecycle.stop();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.quoin.embedded;
+
+import dev.quoin.embedded.runtime.Installation;
+import dev.quoin.embedded.runtime.Launched;
+import dev.quoin.embedded.runtime.OwnThread;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a member, waits until it fails or is closed, and then releases all that it holds. One thread does these in order, so
+ * a stop never overlaps the start. The application's callbacks run on other threads, and may therefore block or close the member.
+ */
+final class Lifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.quoin.embedded");
+    private static final long PROGRESS_SECONDS = 30;
+
+    private final ClassLoader host;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<MemberException> failure = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Completes when the member is to stop: with its failure, or with empty if it is closed. */
+    private final CompletableFuture<Optional<MemberException>> ending = new CompletableFuture<>();
+
+    private Lifecycle(ClassLoader host) {
+        this.host = host;
+    }
+
+    /** Takes over an installation and its prepared member. Neither is kept in a field, so that both can be unloaded. */
+    static Lifecycle start(Installation installation, Launched member, ClassLoader host) {
+        Lifecycle lifecycle = new Lifecycle(host);
+        lifecycle.spawn("quoin-embedded", () -> lifecycle.run(installation, member));
+        return lifecycle;
+    }
+
+    CompletableFuture<Void> ready() {
+        return ready.copy();
+    }
+
+    CompletableFuture<MemberException> failure() {
+        return failure.copy();
+    }
+
+    /** Stops the member, and waits uninterruptibly until that is done. */
+    void stop() {
+        ending.complete(Optional.empty());
+        OwnThread.await(stopped, MemberException::new);
+    }
+
+    private void run(Installation installation, Launched member) {
+        boolean served = false;
+        try {
+            served = startAndAwait(installation, member);
+        } catch (Exception | Error e) {
+            ending.complete(Optional.of(e instanceof MemberException known ? known : new MemberException(e)));
+        }
+        Optional<MemberException> reason = ending.join();
+        try {
+            reason.ifPresent(cause -> LOG.error("stopping the embedded member: {}", cause.getMessage()));
+            release(installation, member);
+            stopped.complete(null);
+        } catch (Exception | Error e) {
+            stopped.completeExceptionally(e);
+        }
+        if (!served) {
+            MemberException cause =
+                    reason.orElseGet(() -> new MemberException("the member was closed before it was ready", false));
+            spawn("quoin-ready", () -> ready.completeExceptionally(cause));
+        }
+        reason.ifPresentOrElse(failure::complete, () -> failure.cancel(false));
+    }
+
+    /** Returns true when the member serves, or false if it is to stop before that. */
+    private boolean startAndAwait(Installation installation, Launched member) throws Exception {
+        endOn(member.failure(), false);
+        endOn(member.retirement(), true);
+        CompletableFuture<Void> serving = new CompletableFuture<>();
+        var unused = member.serving().thenRun(() -> serving.complete(null));
+        inside(installation, () -> {
+            member.start();
+            return member;
+        });
+        CompletableFuture<?> decided = CompletableFuture.anyOf(serving, ending);
+        while (!decided.isDone()) {
+            try {
+                decided.get(PROGRESS_SECONDS, TimeUnit.SECONDS);
+            } catch (TimeoutException e) {
+                LOG.warn(
+                        "the embedded member is not ready yet; check that a majority of its cluster runs and can be reached."
+                                + " Components that wait for services: {}",
+                        inside(installation, member::waiting));
+            }
+        }
+        if (ending.isDone()) {
+            return false;
+        }
+        spawn("quoin-ready", () -> ready.complete(null));
+        return true;
+    }
+
+    private void endOn(CompletableFuture<?> event, boolean removed) {
+        var unused = event.thenAccept(
+                reason -> ending.complete(Optional.of(new MemberException(String.valueOf(reason), removed))));
+    }
+
+    /** If the bundles do not stop, their jars stay open: they may still need classes to close the store. */
+    private static void release(Installation installation, Launched member) throws InterruptedException {
+        inside(installation, () -> {
+            member.close();
+            return member;
+        });
+        try (installation) {
+            List<String> threads = installation.awaitThreads();
+            if (!threads.isEmpty()) {
+                LOG.warn(
+                        "the embedded member has stopped, but threads that its bundles started still run: {}", threads);
+            }
+        }
+    }
+
+    private static Object inside(Installation installation, Callable<Object> work) {
+        return OwnThread.await(OwnThread.start("quoin-framework", installation.loader(), work), MemberException::new);
+    }
+
+    private void spawn(String name, Runnable work) {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        thread.setContextClassLoader(host);
+        thread.start();
+    }
+}

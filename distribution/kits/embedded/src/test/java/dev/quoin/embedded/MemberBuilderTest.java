@@ -1,0 +1,40 @@
+package dev.quoin.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemberBuilderTest {
+    @Test
+    void refusesSettingsThatWouldPutTheDataInAnUnexpectedPlace() {
+        assertThatThrownBy(EmbeddedMember.builder()::start).hasMessageContaining("no data directory");
+        assertThatThrownBy(
+                        EmbeddedMember.builder().dataDirectory(Path.of("data")).configFile(Path.of("etcd.yaml"))::start)
+                .hasMessageEndingWith("move these into it: [data-dir]");
+    }
+
+    @Test
+    void refusesSharesOfMemoryThatCannotWork() {
+        MemberBuilder builder = EmbeddedMember.builder();
+        assertThatThrownBy(() -> builder.heapBytes(256)).hasMessageEndingWith("not 256 bytes");
+        assertThatThrownBy(() -> builder.heapBytes(Long.MAX_VALUE)).hasMessageContaining("-Xmx");
+        assertThatThrownBy(() -> builder.directBytes(0)).hasMessageContaining("16 MiB");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://0.0.0.0:1, http://a.example:2, http://127.0.0.1:1",
+        "http://[::]:1, http://a.example:2, http://127.0.0.1:1",
+        "http://[::1]:1, http://a.example:2, http://[::1]:1",
+        "https://0.0.0.0:1, https://a.example:2, https://a.example:2"
+    })
+    void theClientUsesTheListenerUnlessItNeedsTheNameInACertificate(String listening, String advertised, String local) {
+        assertThat(new ClientUrls(List.of(listening), List.of(advertised)).local())
+                .isEqualTo(local);
+    }
+}
