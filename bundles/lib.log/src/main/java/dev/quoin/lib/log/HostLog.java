@@ -49,7 +49,13 @@ public final class HostLog {
             text.append(' ').append(field.key()).append('=');
             Json.value(text, field.value());
         }
-        logger.log(levelOf(level), text.toString(), cause);
+        if (cause != null && level == LogLevel.WARN) {
+            // Without the stack trace, because a peer that cannot be reached is warned of every few seconds.
+            Json.value(text.append(" error="), cause.toString());
+            logger.log(levelOf(level), text.toString());
+        } else {
+            logger.log(levelOf(level), text.toString(), cause);
+        }
     }
 
     private System.Logger.Level levelOf(LogLevel level) {
