@@ -2,10 +2,8 @@ package dev.quoin.gocompat.net;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.InetAddress;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -99,14 +97,14 @@ public final class ProxyRules {
         if (entry.contains("/")) {
             return inNetwork(host, entry);
         }
-        int colon = ipAddress(entry) != null ? -1 : entry.lastIndexOf(':');
+        int colon = IpAddresses.parse(entry) != null ? -1 : entry.lastIndexOf(':');
         if (colon >= 0 && !entry.substring(colon + 1).equals(Integer.toString(port))) {
             return false;
         }
         String name = colon < 0 ? entry : entry.substring(0, colon);
-        byte[] address = ipAddress(host);
+        byte[] address = IpAddresses.parse(host);
         if (address != null) {
-            return Arrays.equals(address, ipAddress(name));
+            return Arrays.equals(address, IpAddresses.parse(name));
         }
         String domain = name.startsWith("*.") ? name.substring(1) : name;
         return domain.startsWith(".") ? host.endsWith(domain) : host.equals(domain) || host.endsWith("." + domain);
@@ -114,26 +112,13 @@ public final class ProxyRules {
 
     private static boolean inNetwork(String host, String network) {
         int slash = network.indexOf('/');
-        byte[] address = ipAddress(host);
-        byte[] base = ipAddress(network.substring(0, slash));
+        byte[] address = IpAddresses.parse(host);
+        byte[] base = IpAddresses.parse(network.substring(0, slash));
         String prefix = network.substring(slash + 1);
         if (address == null || base == null || address.length != base.length || !prefix.matches("\\d{1,3}")) {
             return false;
         }
         int hostBits = 8 * address.length - Integer.parseInt(prefix);
         return new BigInteger(1, address).xor(new BigInteger(1, base)).bitLength() <= hostBits;
-    }
-
-    /** The bytes of an IP address, or null for anything else. Nothing is looked up. */
-    private static byte @Nullable [] ipAddress(String text) {
-        String address = text.replaceAll("^\\[|(%[^\\]]*)?]?$", "");
-        boolean v4 = address.matches("((25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(?!$)|$)){4}");
-        try {
-            return v4 || (address.contains(":") && address.matches("[\\p{XDigit}:.]+"))
-                    ? InetAddress.getByName(v4 ? address : "[" + address + "]").getAddress()
-                    : null;
-        } catch (UnknownHostException e) {
-            return null;
-        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.quoin.gocompat.x509;
 
 import dev.quoin.gocompat.asn1.DerValue;
-import io.netty.util.NetUtil;
+import dev.quoin.gocompat.net.IpAddresses;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class CertificateNames {
 
     /** The bytes of an IP address, or null for a host name. */
     public static byte @Nullable [] address(String host) {
-        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(host);
+        byte[] bytes = IpAddresses.parse(host);
         return bytes == null ? null : shortest(bytes);
     }
 
@@ -62,7 +62,7 @@ public final class CertificateNames {
     public static List<String> addresses(X509Certificate certificate) {
         return alternatives(certificate).stream()
                 .filter(name -> name.tag() == IP)
-                .map(name -> NetUtil.bytesToIpAddress(shortest(name.content())))
+                .map(name -> IpAddresses.format(shortest(name.content())))
                 .toList();
     }
 
@@ -70,7 +70,7 @@ public final class CertificateNames {
     public static boolean covers(X509Certificate certificate, String host) {
         byte[] address = address(host);
         if (address != null) {
-            return addresses(certificate).contains(NetUtil.bytesToIpAddress(address));
+            return addresses(certificate).contains(IpAddresses.format(address));
         }
         String lower = host.toLowerCase(Locale.ROOT);
         String name = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
