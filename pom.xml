@@ -67,6 +67,8 @@
     <module>bundles/archive</module>
     <module>bundles/limits</module>
     <module>bundles/oidc</module>
+    <module>bundles/client.transport/grpc-default</module>
+    <module>bundles/client.transport</module>
     <module>bundles/client</module>
     <module>bundles/discovery</module>
     <module>bundles/singleton</module>
@@ -141,6 +143,10 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.13.4</nullaway.version>
     <palantir.version>2.90.0</palantir.version>
+
+    <!-- The oldest versions that the client supports, as its manual says. rpc is generated and compiled with them. -->
+    <grpc.oldest>1.75.0</grpc.oldest>
+    <protobuf.oldest>4.33.0</protobuf.oldest>
 
     <!-- OSGi -->
     <felix.framework.version>7.0.5</felix.framework.version>

@@ -29,10 +29,35 @@
       <artifactId>rpc</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- Named here so that Maven prefers it to the protobuf 3 that gRPC and jetcd bring. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <!-- The transport in a framework and in Quoin's tools. The second one is embedded. -->
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>lib.grpc</artifactId>
-      <scope>compile</scope>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client.transport</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The transport on an application's class path. It also brings gRPC's API. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client.transport</artifactId>
+      <version>${project.version}</version>
+      <classifier>shaded</classifier>
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>
@@ -55,6 +80,9 @@
     <plugins>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <excludePackageNames>dev.quoin.client.shaded</excludePackageNames>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -42,6 +42,7 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>backend.xodus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>calls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>client.transport</artifactId><version>${project.version}</version><classifier>shaded</classifier></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>endpoint</artifactId><version>${project.version}</version></dependency>

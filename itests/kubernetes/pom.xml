@@ -52,6 +52,17 @@
       <groupId>dev.quoin</groupId>
       <artifactId>client</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>dev.quoin</groupId>
+          <artifactId>client.transport</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -38,6 +38,12 @@
       <groupId>dev.quoin</groupId>
       <artifactId>client</artifactId>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>dev.quoin</groupId>
+          <artifactId>client.transport</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

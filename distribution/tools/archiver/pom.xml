@@ -42,8 +42,13 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>client</artifactId>
-      <version>${project.version}</version>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>dev.quoin</groupId>
+          <artifactId>client.transport</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -3,7 +3,6 @@ package dev.quoin.client;
 import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.gocompat.pem.SystemAuthorities;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -82,7 +81,7 @@ public final class ClientTls {
                     certFile == null || keyFile == null
                             ? null
                             : new KeyManager[] {new FileIdentity(certFile, keyFile, check)},
-                    skipVerify ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers() : trust(caFile),
+                    skipVerify ? new TrustManager[] {new InsecureTrust()} : trust(caFile),
                     null);
             return of(context);
         } catch (GeneralSecurityException e) {

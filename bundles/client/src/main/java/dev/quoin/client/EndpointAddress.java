@@ -1,11 +1,12 @@
 package dev.quoin.client;
 
+import dev.quoin.client.transport.ChannelSettings;
 import dev.quoin.gocompat.net.Address;
 import java.net.URISyntaxException;
 
 /** A parsed endpoint. For a Unix socket, {@code host} is its path and {@code port} is {@link #UNIX}. */
 record EndpointAddress(String host, int port, boolean secure) {
-    static final int UNIX = -1;
+    static final int UNIX = ChannelSettings.UNIX;
     private static final int GRPC_PORT = 443;
 
     static EndpointAddress parse(String endpoint, boolean secureByDefault) {

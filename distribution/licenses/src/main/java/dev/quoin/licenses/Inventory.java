@@ -55,6 +55,22 @@ final class Inventory {
         return embedded;
     }
 
+    /** The libraries of a class path that are named as {@code GROUP:ARTIFACT} or {@code GROUP:*}. */
+    static SortedSet<Library> named(List<String> names, List<Path> classPath, LocalRepository repository)
+            throws IOException {
+        SortedSet<Library> named = new TreeSet<>();
+        for (Path jar : classPath) {
+            if (repository.hasLibrary(jar)) {
+                Library library = repository.at(jar);
+                if (names.contains(library.group() + ":*")
+                        || names.contains(library.group() + ":" + library.artifact())) {
+                    named.add(library);
+                }
+            }
+        }
+        return named;
+    }
+
     /** The libraries below some directories, each with the relative paths of the jars that are it or embed it. */
     static SortedMap<Library, SortedSet<String>> below(List<Path> directories, LocalRepository repository)
             throws IOException, LicenseException {

@@ -17,7 +17,8 @@ import java.util.TreeMap;
  * The two calls of the build:
  *
  * <ul>
- *   <li>{@code bundle REPOSITORY CLASSES}, with the bundle's class path as its own
+ *   <li>{@code bundle REPOSITORY CLASSES [SHADED]}, with the bundle's class path as its own. {@code SHADED} lists the
+ *       libraries that the Shade plugin adds later, separated by commas
  *   <li>{@code distribution REPOSITORY HOME KAR VERSION}, for the unpacked archive and the extra files of the Karaf archive
  * </ul>
  */
@@ -32,7 +33,13 @@ public final class Main {
                                 System.getProperty("java.class.path").split(File.pathSeparator))
                         .map(Path::of)
                         .toList();
-                bundle(repository, Path.of(arguments[2]), classPath);
+                Path classes = Path.of(arguments[2]);
+                if (arguments.length > 3) {
+                    List<String> shaded = List.of(arguments[3].split(",", -1));
+                    writeNotices(repository, classes, Inventory.named(shaded, classPath, repository));
+                } else {
+                    bundle(repository, classes, classPath);
+                }
             } else {
                 distribution(repository, Path.of(arguments[2]), Path.of(arguments[3]), arguments[4]);
             }
@@ -44,7 +51,11 @@ public final class Main {
 
     static void bundle(LocalRepository repository, Path classes, List<Path> classPath)
             throws IOException, LicenseException {
-        SortedSet<Library> embedded = Inventory.embedded(classes, classPath, repository);
+        writeNotices(repository, classes, Inventory.embedded(classes, classPath, repository));
+    }
+
+    private static void writeNotices(LocalRepository repository, Path classes, SortedSet<Library> embedded)
+            throws IOException, LicenseException {
         if (embedded.isEmpty()) {
             throw new LicenseException(classes + " has no file of a library in the local repository");
         }

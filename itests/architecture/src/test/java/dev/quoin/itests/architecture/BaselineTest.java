@@ -50,6 +50,8 @@ final class BaselineTest {
         try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
             Tree.Data released = new JSONCodec().dec().from(in).get(Tree.Data.class);
             assertThat(child(released, Type.API).children).isNotEmpty();
+            removeProtocDetails(built);
+            removeProtocDetails(released);
             assertThat(mismatches(built, released)).isEmpty();
         }
     }
@@ -67,6 +69,21 @@ final class BaselineTest {
         NavigableSet<String> recorded = new TreeSet<>(Files.readAllLines(file));
         assertThat(recorded).isNotEmpty();
         assertThat(Signatures.breaks(recorded, built)).isEmpty();
+    }
+
+    /**
+     * Removes what only some versions of protoc generate, and no program depends on: an internal class that holds a file's descriptor,
+     * and the override of a method that every message inherits anyway. bnd does not see what is inherited from another jar.
+     */
+    private static void removeProtocDetails(Tree.Data bundle) {
+        for (Tree.Data exported : child(bundle, Type.API).children) {
+            keep(exported, type -> !type.name.endsWith("$InternalDescriptors"));
+            for (Tree.Data type : exported.children) {
+                if (Arrays.stream(type.children).anyMatch(member -> member.name.equals("getParserForType()"))) {
+                    keep(type, member -> !member.name.equals("getDescriptorForType()"));
+                }
+            }
+        }
     }
 
     @Test

@@ -53,6 +53,10 @@ final class ReleaseTest {
         Set<String> exported = TEST_KITS.contains(folder)
                 ? Set.of("dev.quoin." + folder)
                 : bundle.header("Export-Package").keySet();
+        // Every message inherits this method from GeneratedMessage. Only some versions of protoc also override it.
+        released.removeIf(line -> line.endsWith("$Descriptor getDescriptorForType();")
+                && released.contains(
+                        line.substring(0, line.indexOf(':')) + ": is a com.google.protobuf.GeneratedMessage"));
         assertThat(released).isNotEmpty();
         assertThat(Signatures.breaks(released, Signatures.of(bundle.classes(), exported::contains)))
                 .isEmpty();

@@ -1,4 +1,4 @@
-package dev.quoin.client;
+package dev.quoin.client.transport.netty;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
