@@ -53,6 +53,27 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>oldest-libraries</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/oldest</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.oldest}</version></artifactItem>
+                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>${grpc.oldest}</version></artifactItem>
+                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.oldest}</version></artifactItem>
+                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.oldest}</version></artifactItem>
+                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId><version>${grpc.oldest}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
