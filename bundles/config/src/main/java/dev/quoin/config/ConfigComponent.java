@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ public final class ConfigComponent {
     private final ServiceRegistration<ConfigurationListener> listener;
     private @Nullable Mirror mirror;
     private @Nullable Reporter reporter;
+    private @Nullable FilterRecovery recovery;
 
     @Activate
     public ConfigComponent(
@@ -46,14 +48,15 @@ public final class ConfigComponent {
                     @Nullable
                     Client client,
             @Reference(name = "admin") ConfigurationAdmin admin,
+            @Reference(name = "runtime") ServiceComponentRuntime runtime,
             BundleContext context,
             ClusterConfig config) {
         String prefix = config.prefix().strip();
         StateFile state = StateFile.read(stateFile(context, config), prefix);
         Report report = new Report(prefix);
         LocalConfigurations local = new LocalConfigurations(admin, state, report);
-        Synchronizer synchronizer = new Synchronizer(
-                Keys.of(prefix), new PidRules(config.denied$_$pids()), state, report, local::replaceAll);
+        PidRules rules = new PidRules(config.denied$_$pids());
+        Synchronizer synchronizer = new Synchronizer(Keys.of(prefix), rules, state, report, local::replaceAll);
         listener = context.registerService(ConfigurationListener.class, local, null);
         synchronizer.restore();
         if (client == null) {
@@ -61,12 +64,15 @@ public final class ConfigComponent {
             return;
         }
         mirror = client.mirror(Keys.of(prefix), synchronizer::update, status -> {
+            synchronizer.stalled();
             LOG.warn(
                     "cannot follow the cluster's configurations, keeping the last: {} {}",
                     status.getCode(),
                     status.getDescription());
             report.problem("it cannot follow the keys: " + status.getCode() + " " + status.getDescription());
         });
+        recovery = new FilterRecovery(client, prefix, new FilterPids(context, runtime, prefix, rules), synchronizer);
+        recovery.start();
         String statusKey = config.status$_$prefix().strip() + context.getProperty(Constants.FRAMEWORK_UUID);
         if (config.status$_$prefix().isBlank()) {
             return;
@@ -91,6 +97,9 @@ public final class ConfigComponent {
     @Deactivate
     void stop() throws InterruptedException {
         listener.unregister();
+        if (recovery != null) {
+            recovery.close();
+        }
         if (mirror != null) {
             mirror.close();
         }

@@ -9,12 +9,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the last good configuration of each key, saves them, and hands them on. One thread at a time. */
+/** Keeps the last good configuration of each key, saves them, and hands them on. Any thread. */
 final class Synchronizer {
     private static final Logger LOG = LoggerFactory.getLogger(Synchronizer.class);
 
@@ -34,6 +37,14 @@ final class Synchronizer {
 
     private boolean tooLarge;
 
+    /** The number of complete listings so far. */
+    private long listings;
+
+    private boolean following;
+
+    /** What {@link #updateOne} has taken for each PID since the last complete listing. */
+    private final Map<String, List<KeyValue>> polled = new HashMap<>();
+
     Synchronizer(
             ByteString prefix,
             PidRules rules,
@@ -48,7 +59,7 @@ final class Synchronizer {
     }
 
     /** Applies what was saved. Without a saved state, what the framework has stays until the cluster answers. */
-    void restore() {
+    synchronized void restore() {
         state.get(Section.VALUES).forEach((pid, text) -> {
             try {
                 rules.check(pid);
@@ -62,8 +73,49 @@ final class Synchronizer {
         }
     }
 
+    /** Records that the prefix cannot be followed, until the next {@link #update}. */
+    synchronized void stalled() {
+        following = false;
+    }
+
+    /** Returns the number to pass to {@link #updateOne} while the prefix is not being followed, and otherwise empty. */
+    synchronized OptionalLong stalledAt() {
+        return following ? OptionalLong.empty() : OptionalLong.of(listings);
+    }
+
+    /**
+     * Replaces the configurations of one PID, including its factory configurations and targeted PIDs, and keeps all others. It does
+     * nothing if a complete listing, which may be newer, has arrived since {@link #stalledAt}.
+     */
+    synchronized void updateOne(String pid, List<KeyValue> entries, long stalledAt) {
+        if (stalledAt != listings || entries.equals(polled.get(pid)) || !fits(entries)) {
+            return;
+        }
+        polled.put(pid, entries);
+        Set<String> present = entries.stream().map(this::pid).collect(Collectors.toSet());
+        Map<String, JsonConfiguration> next = new TreeMap<>(good);
+        next.keySet().removeIf(name -> name.split("[|~]", 2)[0].equals(pid) && !present.contains(name));
+        entries.forEach(entry -> check(entry, next));
+        if (!next.equals(good)) {
+            seen = Map.of();
+            apply(next);
+        }
+    }
+
+    private void apply(Map<String, JsonConfiguration> next) {
+        good = next;
+        Map<String, String> texts = new HashMap<>();
+        good.forEach((pid, configuration) -> texts.put(pid, configuration.text()));
+        state.set(Section.VALUES, texts);
+        state.save();
+        target.accept(good);
+    }
+
     /** @param entries all keys with the prefix */
-    void update(List<KeyValue> entries) {
+    synchronized void update(List<KeyValue> entries) {
+        listings++;
+        following = true;
+        polled.clear();
         if (!fits(entries)) {
             report.problem("the prefix has more than " + (BYTES_MAX >> 20) + " MiB");
             return;
@@ -71,7 +123,6 @@ final class Synchronizer {
         Map<String, JsonConfiguration> next = new TreeMap<>();
         Map<KeyValue, Checked> checked = new HashMap<>();
         List<Checked> inOrder = new ArrayList<>();
-        Map<String, String> texts = new HashMap<>();
         Map<String, String> revisions = new HashMap<>();
         for (KeyValue entry : entries) {
             String pid = pid(entry);
@@ -87,13 +138,9 @@ final class Synchronizer {
                 revisions.put(pid, Long.toString(result.lastGood()));
             }
         }
-        good = next;
         seen = checked;
-        good.forEach((pid, configuration) -> texts.put(pid, configuration.text()));
-        state.set(Section.VALUES, texts);
         state.set(Section.REVISIONS, revisions);
-        state.save();
-        target.accept(good);
+        apply(next);
         report.checked(inOrder);
     }
 

@@ -44,6 +44,29 @@ final class SynchronizerTest {
     }
 
     @Test
+    void aPolledPidReplacesOnlyItsOwnConfigurations() {
+        Synchronizer synchronizer = started("");
+        synchronizer.update(List.of(entry("guard~old", "{}"), entry("guard.other", "{}")));
+        assertThat(synchronizer.stalledAt()).isEmpty();
+
+        synchronizer.stalled();
+        synchronizer.updateOne(
+                "guard", List.of(entry("guard", "{}")), synchronizer.stalledAt().orElseThrow());
+        assertThat(applied).containsOnlyKeys("guard", "guard.other");
+        started("");
+        assertThat(applied).containsOnlyKeys("guard", "guard.other");
+    }
+
+    @Test
+    void aPollThatAListingHasOvertakenIsDropped() {
+        Synchronizer synchronizer = started("");
+        long before = synchronizer.stalledAt().orElseThrow();
+        synchronizer.update(List.of(entry("guard", "{}")));
+        synchronizer.updateOne("guard", List.of(), before);
+        assertThat(applied).containsOnlyKeys("guard");
+    }
+
+    @Test
     void readsTypesCommentsAndAByteOrderMark() throws Exception {
         JsonConfiguration read = JsonConfiguration.parse(
                 "\uFEFF{ // why\r\n\"port:Integer\": 80, \"url\": \"http://a/*\", \"l\": [1, 2], \":configurator:policy\": \"force\"}");

@@ -16,6 +16,7 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.server.access.filter.ExemptKeys;
 import dev.quoin.server.access.filter.FilterChain;
 import dev.quoin.server.access.filter.FrameworkBundles;
 import dev.quoin.server.access.login.Authenticators;
@@ -24,6 +25,7 @@ import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -66,9 +68,11 @@ public final class DependenciesComponent {
                     @Nullable
                     AuthStores auth) {
         StartConditions conditions = StartConditions.of(context);
-        FrameworkBundles bundles = new FrameworkBundles(context, () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED));
-        filters = FilterChain.inFramework(bundles, new ThreadExecutors(), meters);
-        authenticators = new Authenticators(new ThreadExecutors(), bundles::updating);
+        BooleanSupplier started = () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED);
+        filters = FilterChain.inFramework(
+                new FrameworkBundles(context, RequestFilter.class, started), new ThreadExecutors(), meters);
+        FrameworkBundles bundles = new FrameworkBundles(context, Authenticator.class, started);
+        authenticators = new Authenticators(new ThreadExecutors(), bundles::updating, bundles);
         dependencies = new MemberDependencies(
                 rafts,
                 logs,
@@ -111,9 +115,24 @@ public final class DependenciesComponent {
         filters.remove(properties);
     }
 
+    @Reference(
+            service = Object.class,
+            target = "(" + ExemptKeys.KEYS + "=*)",
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            updated = "bindExemptKeys")
+    void bindExemptKeys(Map<String, Object> properties) {
+        filters.exemptKeys().put(properties);
+    }
+
+    void unbindExemptKeys(Map<String, Object> properties) {
+        filters.exemptKeys().remove(properties);
+    }
+
     @Deactivate
     void stop() {
         filters.close();
+        authenticators.close();
     }
 
     @Reference(

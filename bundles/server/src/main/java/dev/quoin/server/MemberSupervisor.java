@@ -288,6 +288,7 @@ final class MemberSupervisor {
                 step("comparing its data with the other members");
                 opened.checkData();
                 dependencies.filters().expectDeclared();
+                dependencies.authenticators().expectDeclared();
                 return opened;
             } catch (IOException | BootException | RuntimeException | LinkageError e) {
                 opened.close();

@@ -9,6 +9,7 @@ import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
+import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.service.MemberContext;
@@ -21,6 +22,9 @@ import dev.quoin.server.service.lease.LeaseModule;
 import dev.quoin.server.service.lease.RenewalBatches;
 import dev.quoin.server.service.maintenance.MaintenanceModule;
 import dev.quoin.server.service.v2.V2Module;
+import dev.quoin.server.status.LocalMember;
+import dev.quoin.server.status.StatusMonitor;
+import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -131,6 +135,19 @@ final class Services {
         auth.close();
         cluster.close();
         pipeline.workers().close();
+    }
+
+    /** Returns what the comparison with other members needs of this one. */
+    LocalMember localMember() {
+        Duration timeout = StatusMonitor.peerTimeout(member.options().raft().electionMillis());
+        return new LocalMember(
+                member.id(),
+                member.clusterId(),
+                member.membership()::members,
+                new MemberInquiry(member.peers(), member.clusterId(), timeout),
+                () -> member.store().engine(),
+                member.dependencies().filters()::states,
+                member.dependencies().authenticators()::states);
     }
 
     RequestPipeline pipeline() {

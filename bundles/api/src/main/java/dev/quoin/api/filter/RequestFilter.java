@@ -15,7 +15,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * {@code Caller.LOCAL}.
  *
  * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's
- * requests that concern only keys under {@link #SETTINGS_PREFIX} or that get, add or delete {@link #SETTINGS_ROLE}.
+ * requests that get, add or delete {@link #SETTINGS_ROLE}. Nor does it see root's requests that concern only keys under
+ * {@link #SETTINGS_PREFIX}, keys under {@code _quoin/deploy/}, and the keys from which the feature {@code cluster-config}
+ * configures a filter's bundle. Reads of those configuration keys bypass the filters for every authorised user.
  */
 @ConsumerType
 public interface RequestFilter {

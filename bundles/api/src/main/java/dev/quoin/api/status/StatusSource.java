@@ -9,7 +9,8 @@ import org.osgi.annotation.versioning.ConsumerType;
  * members can read the status on the peer port, so it must not contain secrets.
  *
  * <p>The member calls the methods every few seconds and for each query, one call at a time, on a thread dedicated to
- * this source. A source that throws, or that takes more than two seconds, is reported as a problem. The member keeps up
+ * this source. After two seconds the member uses the previous result. A source that throws, or whose call has not
+ * returned after 30 seconds, is reported as a problem. The member keeps up
  * to 32 sections, 1,024 entries, 64 problems and 64 notes of all sources together, and 500 characters of each text.
  */
 @ConsumerType

@@ -14,6 +14,7 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.access.filter.ClientRequest;
 import dev.quoin.server.access.filter.FilterChain;
+import dev.quoin.server.access.login.Authenticators;
 import dev.quoin.server.access.login.ExternalLogins;
 import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.access.policy.Requirement;
@@ -237,6 +238,8 @@ public final class AuthorizationFilter implements AutoCloseable {
         MemberException refusal = refusal(state, call);
         if (refusal == null) {
             permitted(call, state, reply, serve);
+        } else if (logins.awaitsAuthenticator(Authorizer.token(call.caller()))) {
+            reply.failed(Authenticators.notStarted());
         } else {
             reply.failed(refused(call, refusal));
         }
@@ -284,7 +287,7 @@ public final class AuthorizationFilter implements AutoCloseable {
                 : new MemberException(EtcdError.INVALID_AUTH_TOKEN);
     }
 
-    /** The request as filters see it. Null if it bypasses them: a local call, or root's access to the filter settings. */
+    /** The request as filters see it. Null if it bypasses them: a local call, or one that concerns only exempt keys. */
     private @Nullable ClientRequest forFilters(Call call, AuthState state, int watchers) {
         Message request = call.request();
         if (request == null || call.caller().isLocal()) {
@@ -293,7 +296,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         String user = authorizer.identity(call.caller()).user();
         List<String> roles = state.rolesOf(user);
         boolean root = !state.enabled() || (roles != null && roles.contains(AuthState.ROOT));
-        return root && FilterSettings.areAllOf(request)
+        return filters.exemptKeys().cover(request, root)
                 ? null
                 : new ClientRequest(call.method(), request, user, root, watchers);
     }

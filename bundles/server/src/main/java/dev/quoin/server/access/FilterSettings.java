@@ -9,18 +9,14 @@ import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RangeContent;
-import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
-import dev.quoin.rpc.etcdserverpb.AuthRoleDeleteRequest;
-import dev.quoin.rpc.etcdserverpb.AuthRoleGetRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.server.access.filter.ClientRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +60,7 @@ public record FilterSettings(Supplier<MvccStore> store) {
 
     private boolean areWrittenBy(List<RequestOp> branch) {
         for (RequestOp op : branch) {
-            if (areWrittenBy(request(op))) {
+            if (areWrittenBy(ClientRequest.unwrap(op))) {
                 return true;
             }
         }
@@ -78,41 +74,5 @@ public record FilterSettings(Supplier<MvccStore> store) {
             // Assume that settings exist, which requires root.
             return true;
         }
-    }
-
-    /** Whether a request reads or writes these keys, or their role, and nothing else. */
-    static boolean areAllOf(Message request) {
-        if (request instanceof PutRequest put) {
-            return put.getKey().startsWith(PREFIX);
-        } else if (request instanceof RangeRequest range) {
-            return include(range.getKey(), range.getRangeEnd());
-        } else if (request instanceof DeleteRangeRequest delete) {
-            return include(delete.getKey(), delete.getRangeEnd());
-        } else if (request instanceof AuthRoleGetRequest get) {
-            return get.getRole().equals(RequestFilter.SETTINGS_ROLE);
-        } else if (request instanceof AuthRoleAddRequest add) {
-            return add.getName().equals(RequestFilter.SETTINGS_ROLE);
-        } else if (request instanceof AuthRoleDeleteRequest delete) {
-            return delete.getRole().equals(RequestFilter.SETTINGS_ROLE);
-        }
-        return request instanceof TxnRequest txn
-                && txn.getSuccessCount() + txn.getFailureCount() > 0
-                && txn.getCompareList().stream().allMatch(compare -> include(compare.getKey(), compare.getRangeEnd()))
-                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                        .allMatch(op -> areAllOf(request(op)));
-    }
-
-    private static Message request(RequestOp op) {
-        return switch (op.getRequestCase()) {
-            case REQUEST_PUT -> op.getRequestPut();
-            case REQUEST_RANGE -> op.getRequestRange();
-            case REQUEST_DELETE_RANGE -> op.getRequestDeleteRange();
-            case REQUEST_TXN -> op.getRequestTxn();
-            case REQUEST_NOT_SET -> op;
-        };
-    }
-
-    private static boolean include(ByteString key, ByteString end) {
-        return key.startsWith(PREFIX) && !end.equals(UNBOUNDED) && ORDER.compare(end, END) <= 0;
     }
 }

@@ -18,6 +18,7 @@ final class ServerLayoutTest {
     /** A package may use only the packages that follow it. The server's README lists them in the same order. */
     private static final List<String> ORDER = Stream.of(
                     "",
+                    ".status",
                     ".dispatch",
                     ".service.auth",
                     ".access",

@@ -57,6 +57,17 @@ public record ClientRequest(String method, Message message, String user, boolean
                 || message instanceof CompactionRequest;
     }
 
+    /** Returns the request in an operation of a transaction, or the operation itself if it is empty. */
+    public static Message unwrap(RequestOp op) {
+        return switch (op.getRequestCase()) {
+            case REQUEST_PUT -> op.getRequestPut();
+            case REQUEST_RANGE -> op.getRequestRange();
+            case REQUEST_DELETE_RANGE -> op.getRequestDeleteRange();
+            case REQUEST_TXN -> op.getRequestTxn();
+            case REQUEST_NOT_SET -> op;
+        };
+    }
+
     private static Stream<RequestOp> operations(TxnRequest txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                 .flatMap(op -> op.hasRequestTxn() ? operations(op.getRequestTxn()) : Stream.of(op));

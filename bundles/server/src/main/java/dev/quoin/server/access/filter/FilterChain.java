@@ -25,6 +25,7 @@ public final class FilterChain implements AutoCloseable {
 
     private final FilterTable table;
     private final HeldRequests held;
+    private final ExemptKeys exemptKeys = new ExemptKeys();
 
     /** For a member outside a framework. */
     public FilterChain(MemberExecutors executors) {
@@ -69,6 +70,10 @@ public final class FilterChain implements AutoCloseable {
     /** Makes requests wait for the filters that have not started yet. To be called before the member serves; may block. */
     public void expectDeclared() {
         table.expectDeclared();
+    }
+
+    public ExemptKeys exemptKeys() {
+        return exemptKeys;
     }
 
     public List<FilterState> states() {

@@ -23,8 +23,11 @@ final class FilterProblems {
         String cause =
                 switch (status) {
                     case WAITING -> "its component waits for a service or has failed";
-                    case RUNNING -> "its bundle has not registered it";
-                    case CHANGING, STOPPED, REMOVED -> "its bundle is not running";
+                    case RUNNING -> "its bundle has not registered it, and may lack its configuration";
+                    case CHANGING, STOPPED, REMOVED ->
+                        id.name().isEmpty()
+                                ? "its bundle is not running, or waits for a configuration or a service"
+                                : "its bundle is not running";
                 };
         return subject(id) + " is missing, and its requests wait: " + cause + " ("
                 + (required ? "--required-filters names it" : "quoin bundle stop " + id.shortBundle() + " removes it")

@@ -6,6 +6,7 @@ import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.server.access.filter.FilterBundles.Status;
 import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.Repeater;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.quoin.server.access.filter;
 
-import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.operations.Absence;
+import dev.quoin.server.access.filter.DeclaredServices.Provider;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,19 +23,19 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /**
- * Reads the state of filters' bundles from the framework, from SCR and from the bundle {@code operations}.
+ * Reads the state of the bundles of filters, or of authenticators, from the framework, from SCR and from the bundle {@code operations}.
  *
  * <p>A container's {@code update} and {@code refresh} leave a bundle persistently started, and its {@code stop} does not. Quoin's
  * own commands stop a bundle transiently in both cases, so {@link Absence} tells them apart.
  */
-public final class FrameworkBundles implements FilterBundles {
-    private static final String FILTER = RequestFilter.class.getName();
-
+public final class FrameworkBundles implements FilterBundles, DeclaredServices {
+    private final String serviceType;
     private final BundleContext context;
     private final BooleanSupplier bundlesStarted;
 
     /** @param bundlesStarted false while the launcher starts or refreshes bundles, {@code operations} possibly among them */
-    public FrameworkBundles(BundleContext context, BooleanSupplier bundlesStarted) {
+    public FrameworkBundles(BundleContext context, Class<?> serviceType, BooleanSupplier bundlesStarted) {
+        this.serviceType = serviceType.getName();
         this.context = context;
         this.bundlesStarted = bundlesStarted;
     }
@@ -107,30 +107,58 @@ public final class FrameworkBundles implements FilterBundles {
                 unbound(bundle, bound)
                         .forEach(component -> filters.put(
                                 new FilterId(name(bundle), component.name), Selection.of(component.properties)));
-            } else if (hasFilterCapability(bundle) && status(bundle, bound) == Status.CHANGING) {
+            } else if (hasCapability(bundle) && status(bundle, bound) == Status.CHANGING) {
                 filters.put(new FilterId(name(bundle), ""), Selection.ALL);
             }
         }
         return filters;
     }
 
-    private static boolean hasFilterCapability(Bundle bundle) {
+    @Override
+    public List<Provider> unboundProviders(Set<Long> bound) {
+        return declared(bound).keySet().stream()
+                .map(id -> new Provider(id.bundle(), id.name()))
+                .toList();
+    }
+
+    @Override
+    public Optional<Provider> returningProvider(Map<String, ?> properties) {
+        Bundle bundle = properties.get(Constants.SERVICE_BUNDLEID) instanceof Long id ? context.getBundle(id) : null;
+        if (bundle == null) {
+            return Optional.empty();
+        }
+        String component = properties.get("component.name") instanceof String named ? named : "";
+        // An active bundle that unregisters a service by its own code has turned it off.
+        boolean returns = bundle.getState() == Bundle.ACTIVE
+                ? !component.isEmpty()
+                : isPersistentlyStarted(bundle) && !isStoppedByCommand(bundle);
+        return returns ? Optional.of(new Provider(name(bundle), component)) : Optional.empty();
+    }
+
+    @Override
+    public boolean isPending(String bundle, Set<Long> bound) {
+        Status status = status(bundle, bound);
+        return status == Status.CHANGING || status == Status.WAITING;
+    }
+
+    private boolean hasCapability(Bundle bundle) {
         BundleRevision revision = bundle.adapt(BundleRevision.class);
         return revision != null
                 && revision.getDeclaredCapabilities("osgi.service").stream()
                         .map(capability -> capability.getAttributes().get(Constants.OBJECTCLASS))
-                        .anyMatch(types ->
-                                types instanceof Collection<?> all ? all.contains(FILTER) : FILTER.equals(types));
+                        .anyMatch(types -> types instanceof Collection<?> all
+                                ? all.contains(serviceType)
+                                : serviceType.equals(types));
     }
 
-    /** The bundle's filter components that are enabled, have their configuration, and are not bound. */
+    /** The bundle's components of the service type that are enabled, have their configuration, and are not bound. */
     private List<ComponentDescriptionDTO> unbound(Bundle bundle, Set<Long> bound) {
         return use(
                         ServiceComponentRuntime.class,
                         runtime -> runtime.getComponentDescriptionDTOs(bundle).stream()
                                 .filter(component -> component.factory == null
                                         && Arrays.asList(component.serviceInterfaces)
-                                                .contains(FILTER)
+                                                .contains(serviceType)
                                         && runtime.isComponentEnabled(component)
                                         && runtime.getComponentConfigurationDTOs(component).stream()
                                                 .anyMatch(instance -> isAwaited(instance, bound)))

@@ -3,6 +3,7 @@ package dev.quoin.server.access.filter;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.Repeater;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,22 @@
 package dev.quoin.server.access.login;
 
 import dev.quoin.api.authenticator.Authenticator;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.server.access.filter.DeclaredServices;
+import dev.quoin.server.access.filter.DeclaredServices.Provider;
 import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.Repeater;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -17,26 +26,43 @@ import org.jspecify.annotations.Nullable;
  * The registered authenticators, in the order of their ranking. It outlasts restarts of the member. Any thread.
  *
  * <p>One that an update has unregistered keeps its place with a closed runner, until it is back or the update is over. Its callers get
- * {@code UNAVAILABLE} meanwhile, because clients give up their watches and logins on a refusal.
+ * {@code UNAVAILABLE} meanwhile, because clients give up their watches and logins on a refusal. The same holds while an
+ * authenticator's component is declared and not registered: it may need a serving member in order to start.
  */
-public final class Authenticators {
+public final class Authenticators implements AutoCloseable {
+    static final long REVIEW_MILLIS = 200;
+
     private static final Comparator<Ranked> ORDER =
             Comparator.comparingInt(Ranked::ranking).reversed().thenComparingLong(each -> each.runner.serviceId);
 
     private final MemberExecutors executors;
     private final BooleanSupplier updating;
+    private final DeclaredServices declared;
+    private final Repeater reviews;
     private volatile List<Ranked> all = List.of();
+
+    /** Whether any authenticator is registered or expected. */
+    private volatile boolean any;
+
+    private volatile boolean closed;
+
+    // Guarded by this.
+    private final Set<Provider> expected = new HashSet<>();
+    private final Set<Long> boundComponents = new HashSet<>();
+    private long removals;
 
     private record Ranked(int ranking, AuthenticatorRunner runner, boolean registered) {}
 
     public Authenticators(MemberExecutors executors) {
-        this(executors, () -> false);
+        this(executors, () -> false, new DeclaredServices() {});
     }
 
     /** @param updating whether a bundle is being updated; never called under this object's lock */
-    public Authenticators(MemberExecutors executors, BooleanSupplier updating) {
+    public Authenticators(MemberExecutors executors, BooleanSupplier updating, DeclaredServices declared) {
         this.executors = executors;
         this.updating = updating;
+        this.declared = declared;
+        this.reviews = new Repeater(executors, "quoin-absent-authenticators", REVIEW_MILLIS, this::review);
     }
 
     /** Adds an authenticator with the properties of its service, or takes the changed ranking of a known one. */
@@ -49,37 +75,108 @@ public final class Authenticators {
         Stream<Ranked> others =
                 without(id).filter(each -> each.registered || !each.runner.name.equals(ranked.runner.name));
         all = Stream.concat(others, Stream.of(ranked)).sorted(ORDER).toList();
+        boundComponents.add(componentId(properties));
+        expected.removeIf(provider -> provider.component().equals(properties.get("component.name")));
+        changed();
     }
 
     /** Removes an authenticator, and fails the calls that wait for it. */
     public void remove(Map<String, ?> properties) {
         long id = serviceId(properties);
-        boolean expected = updating.getAsBoolean();
+        boolean inUpdate = updating.getAsBoolean();
+        Optional<Provider> returning = closed ? Optional.empty() : declared.returningProvider(properties);
         Optional<AuthenticatorRunner> gone;
         synchronized (this) {
             gone = find(id);
             all = all.stream()
                     .map(each -> each.runner.serviceId == id ? new Ranked(each.ranking, each.runner, false) : each)
-                    .filter(each -> each.registered || expected)
+                    .filter(each -> each.registered || inUpdate)
                     .toList();
+            boundComponents.remove(componentId(properties));
+            returning.ifPresent(expected::add);
+            removals++;
+            changed();
         }
         gone.ifPresent(AuthenticatorRunner::close);
     }
 
+    /** Expects the authenticators that have not started yet. To be called before the member serves; may block. */
+    public void expectDeclared() {
+        List<Provider> unbound = declared.unboundProviders(bound());
+        synchronized (this) {
+            expected.addAll(unbound);
+            changed();
+        }
+    }
+
+    /** Forgets the expected authenticators that are not coming. {@link #changed} schedules the next review. */
+    private boolean review() {
+        List<Provider> gone;
+        long removalsBefore;
+        synchronized (this) {
+            gone = new ArrayList<>(expected);
+            removalsBefore = removals;
+        }
+        gone.removeIf(provider -> updating.getAsBoolean() || declared.isPending(provider.bundle(), bound()));
+        synchronized (this) {
+            if (removals == removalsBefore) {
+                gone.forEach(expected::remove);
+            }
+            changed();
+        }
+        return false;
+    }
+
+    private synchronized Set<Long> bound() {
+        return Set.copyOf(boundComponents);
+    }
+
+    private void changed() {
+        any = !all.isEmpty() || !expected.isEmpty();
+        if (!expected.isEmpty()) {
+            reviews.wake();
+        }
+    }
+
+    /** Returns {@code active} or {@code waiting} for each authenticator, by its class or, before it starts, its component. */
+    public Map<String, String> states() {
+        dropUnregistered();
+        Map<String, String> states = new HashMap<>();
+        synchronized (this) {
+            expected.forEach(one -> states.put(one.component().isEmpty() ? one.bundle() : one.component(), "waiting"));
+            all.forEach(each -> states.put(each.runner.name, each.registered ? "active" : "waiting"));
+        }
+        return states;
+    }
+
+    /** The error for credentials that an expected authenticator may accept. Clients try again after it. */
+    public static MemberException notStarted() {
+        return new MemberException(EtcdError.Code.UNAVAILABLE, "etcdserver: an authenticator has not started yet");
+    }
+
+    /** Whether an authenticator is absent and expected back. */
+    boolean anyExpected() {
+        dropUnregistered();
+        synchronized (this) {
+            return !expected.isEmpty() || !all.stream().allMatch(Ranked::registered);
+        }
+    }
+
     boolean isEmpty() {
-        return current().isEmpty();
+        dropUnregistered();
+        return !any;
     }
 
     /** Drops the unregistered authenticators once the update is over. */
-    private List<Ranked> current() {
+    private void dropUnregistered() {
         for (Ranked each : all) {
             if (!each.registered && !updating.getAsBoolean()) {
                 synchronized (this) {
                     all = without(each.runner.serviceId).toList();
+                    changed();
                 }
             }
         }
-        return all;
     }
 
     /** Whether the authenticator that made a grant is registered. */
@@ -98,7 +195,14 @@ public final class Authenticators {
     /** Completes with the first grant. Without one it fails like the first authenticator that failed, or completes with empty. */
     CompletableFuture<Optional<Grant>> ask(Credentials credentials) {
         CompletableFuture<Optional<Grant>> answer = new CompletableFuture<>();
-        ask(current().iterator(), credentials, null, answer);
+        dropUnregistered();
+        List<Ranked> asked;
+        boolean complete;
+        synchronized (this) {
+            asked = all;
+            complete = expected.isEmpty();
+        }
+        ask(asked.iterator(), credentials, complete ? null : notStarted(), answer);
         return answer;
     }
 
@@ -132,6 +236,16 @@ public final class Authenticators {
 
     private Stream<Ranked> without(long id) {
         return all.stream().filter(each -> each.runner.serviceId != id);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        reviews.close();
+    }
+
+    private static long componentId(Map<String, ?> properties) {
+        return properties.get("component.id") instanceof Long id ? id : -1;
     }
 
     private static long serviceId(Map<String, ?> properties) {

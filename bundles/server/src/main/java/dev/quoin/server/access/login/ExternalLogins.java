@@ -77,6 +77,15 @@ public final class ExternalLogins implements AutoCloseable {
         return Sessions.isToken(token) || find(token) != null;
     }
 
+    /** Whether the token has not expired, and the authenticator that accepted it is absent and may be back soon. */
+    public boolean awaitsAuthenticator(String token) {
+        GrantCache.Entry known = find(token);
+        return known != null
+                && wallMillis.getAsLong() < known.grant().expiresMillis()
+                && !authenticators.hasSourceOf(known.grant())
+                && authenticators.anyExpected();
+    }
+
     /** The time until a token expires, if the auth store does not know it. The streams of etcd's own tokens outlast them. */
     public long millisLeft(String token) {
         GrantCache.Entry known = find(token);

@@ -13,6 +13,7 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.access.filter.DeclaredServices;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.MapStore;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +36,23 @@ class ExternalLoginsTest {
     private final ManualClock clock = new ManualClock();
     private final ManualExecutors executors = new ManualExecutors(clock);
     private boolean updating;
-    private final Authenticators authenticators = new Authenticators(executors, () -> updating);
+    private final List<DeclaredServices.Provider> declared = new ArrayList<>();
+    private final Authenticators authenticators = new Authenticators(executors, () -> updating, new DeclaredServices() {
+        @Override
+        public List<DeclaredServices.Provider> unboundProviders(Set<Long> bound) {
+            return List.copyOf(declared);
+        }
+
+        @Override
+        public Optional<DeclaredServices.Provider> returningProvider(Map<String, ?> properties) {
+            return declared.stream().findFirst();
+        }
+
+        @Override
+        public boolean isPending(String bundle, Set<Long> bound) {
+            return !declared.isEmpty();
+        }
+    });
     private final MemoryBudget budget = new MemoryBudget(8 << 20);
     private final MapStore store = new MapStore();
     private final List<String> asked = new ArrayList<>();
@@ -145,6 +163,45 @@ class ExternalLoginsTest {
         authenticators.put(byName, Map.of("service.id", 2L));
         assertThat(use("of:alice").response()).isEqualTo("alice");
         assertThat(use("other").response()).isEmpty();
+    }
+
+    @Test
+    void anAuthenticatorThatStartsAfterTheMemberIsExpected() {
+        authenticators.remove(FIRST);
+        declared.add(new DeclaredServices.Provider("example", "keys"));
+        authenticators.expectDeclared();
+        executors.pass(Duration.ofMinutes(1));
+        assertThat(logins.hasAuthenticators()).isTrue();
+        assertThat(use("of:alice").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
+
+        authenticators.put(byName, Map.of("service.id", 2L, "component.name", "keys"));
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+        assertThat(use("other").response()).isEmpty();
+    }
+
+    @Test
+    void anExpectedAuthenticatorDoesNotHoldUpTheOthers() {
+        declared.add(new DeclaredServices.Provider("example", "keys"));
+        authenticators.expectDeclared();
+        assertThat(use("of:alice").response()).isEqualTo("alice");
+    }
+
+    @Test
+    void aSessionAwaitsAnAuthenticatorThatLostAServiceUntilItsBundleIsStopped() {
+        String secret = Sessions.newSecret();
+        Grant grant =
+                new Grant("alice", expires.toEpochMilli(), byName.getClass().getName(), Grant.SESSION);
+        logins.applySession(Sessions.entry(secret, grant).getAuthenticate(), 7);
+        declared.add(new DeclaredServices.Provider("example", "keys"));
+        authenticators.remove(FIRST);
+        assertThat(logins.identify(auth.state(), secret + ".7")).isNull();
+        assertThat(logins.awaitsAuthenticator(secret + ".7")).isTrue();
+        assertThat(logins.awaitsAuthenticator(secret + ".8")).isFalse();
+
+        declared.clear();
+        executors.pass(Duration.ofMillis(Authenticators.REVIEW_MILLIS));
+        assertThat(logins.awaitsAuthenticator(secret + ".7")).isFalse();
+        assertThat(logins.hasAuthenticators()).isFalse();
     }
 
     @Test

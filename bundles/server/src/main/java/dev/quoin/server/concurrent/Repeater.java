@@ -1,11 +1,10 @@
-package dev.quoin.server.access.filter;
+package dev.quoin.server.concurrent;
 
-import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats a task for as long as it returns true. It has no thread before its first {@link #wake}. Any thread. */
-final class Repeater implements AutoCloseable {
+public final class Repeater implements AutoCloseable {
     private final MemberExecutors executors;
     private final String name;
     private final long millis;
@@ -16,7 +15,7 @@ final class Repeater implements AutoCloseable {
     private boolean scheduled;
     private boolean closed;
 
-    Repeater(MemberExecutors executors, String name, long millis, BooleanSupplier task) {
+    public Repeater(MemberExecutors executors, String name, long millis, BooleanSupplier task) {
         this.executors = executors;
         this.name = name;
         this.millis = millis;
@@ -24,7 +23,7 @@ final class Repeater implements AutoCloseable {
     }
 
     /** Makes sure that a run begins after this call. */
-    synchronized void wake() {
+    public synchronized void wake() {
         if (!scheduled && !closed) {
             scheduled = true;
             if (timer == null) {

@@ -1,0 +1,122 @@
+package dev.quoin.server.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import dev.quoin.server.membership.MemberIds;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What one member runs. A report is cut to the limits that {@link StatusSource} states, wherever it comes from. */
+record Report(Map<String, Map<String, String>> sections, List<String> problems, List<String> notes) {
+    static final String MEMBER = "member";
+    static final String BUNDLES = "bundles";
+    static final String FILTERS = "filters";
+    static final String AUTHENTICATORS = "authenticators";
+    static final Report EMPTY = of(Map.of());
+
+    static final int ENTRIES_MAX = 1024;
+    static final int CHARS_MAX = 500;
+    private static final int SECTIONS_MAX = 32;
+    private static final int LINES_MAX = 64;
+    private static final int JSON_BYTES_MAX = 4 << 20;
+
+    Report {
+        sections = cutSections(sections);
+        problems = problems.stream().limit(LINES_MAX).map(Report::cut).toList();
+        notes = notes.stream().limit(LINES_MAX).map(Report::cut).toList();
+    }
+
+    static Report of(Map<String, Map<String, String>> sections) {
+        return new Report(sections, List.of(), List.of());
+    }
+
+    static Report ofProblem(String problem) {
+        return new Report(Map.of(), List.of(problem), List.of());
+    }
+
+    private static Map<String, Map<String, String>> cutSections(Map<String, Map<String, String>> sections) {
+        Map<String, Map<String, String>> kept = new LinkedHashMap<>();
+        int left = ENTRIES_MAX;
+        for (var section : sections.entrySet().stream().limit(SECTIONS_MAX).toList()) {
+            Map<String, String> entries = new TreeMap<>();
+            section.getValue().entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .limit(left)
+                    .forEach(entry -> entries.put(cut(entry.getKey()), cut(entry.getValue())));
+            left -= entries.size();
+            kept.put(cut(section.getKey()), entries);
+        }
+        return kept;
+    }
+
+    private static String cut(String text) {
+        return text.substring(0, Math.min(text.length(), CHARS_MAX));
+    }
+
+    Map<String, String> section(String name) {
+        return sections.getOrDefault(name, Map.of());
+    }
+
+    /** Adds another report. Where both have an entry, this report's stays. */
+    Report with(Report other) {
+        Map<String, Map<String, String>> all = new LinkedHashMap<>(sections);
+        other.sections.forEach((name, entries) -> {
+            Map<String, String> merged = new HashMap<>(entries);
+            merged.putAll(section(name));
+            all.put(name, merged);
+        });
+        return new Report(
+                all,
+                Stream.concat(problems.stream(), other.problems.stream()).toList(),
+                Stream.concat(notes.stream(), other.notes.stream()).toList());
+    }
+
+    String json(long memberId) {
+        return new Gson()
+                .toJson(Map.<String, Object>of(
+                        "id", MemberIds.hex(memberId), "sections", sections, "problems", problems, "notes", notes));
+    }
+
+    /** Returns empty if the body is not a report, or is that of another member. Unknown fields are ignored. */
+    static Optional<Report> parse(byte[] body, long memberId) {
+        if (body.length > JSON_BYTES_MAX) {
+            return Optional.empty();
+        }
+        try {
+            JsonObject json = JsonParser.parseString(new String(body, UTF_8)).getAsJsonObject();
+            if (!json.keySet().containsAll(List.of("id", "sections", "problems", "notes"))
+                    || !text(json.get("id")).equals(MemberIds.hex(memberId))) {
+                return Optional.empty();
+            }
+            Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+            for (var section : json.get("sections").getAsJsonObject().entrySet()) {
+                sections.put(
+                        section.getKey(),
+                        section.getValue().getAsJsonObject().entrySet().stream()
+                                .collect(Collectors.toMap(Map.Entry::getKey, entry -> text(entry.getValue()))));
+            }
+            return Optional.of(new Report(sections, texts(json.get("problems")), texts(json.get("notes"))));
+        } catch (JsonParseException | IllegalStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<String> texts(JsonElement array) {
+        return array.getAsJsonArray().asList().stream().map(Report::text).toList();
+    }
+
+    private static String text(JsonElement value) {
+        return value.getAsJsonPrimitive().getAsString();
+    }
+}
