@@ -7,6 +7,7 @@ import dev.quoin.launcher.flags.LoggedSettings;
 import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.ConfigurationFiles;
+import dev.quoin.launcher.framework.ConfigurationWatcher;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
@@ -103,7 +104,9 @@ public final class Main {
             process.fallBackOn(reason -> ProxyMode.fallsBack(plan.settings()) && reason.contains(CLUSTER_FULL));
             process.requireMember(plan.settings());
             Path etc = ConfigurationFiles.directory(home, System.getenv());
-            process.start(bundles, ConfigurationFiles.addTo(plan.configurations(), etc, log));
+            ConfigurationWatcher files = new ConfigurationWatcher(etc, plan.configurations(), log);
+            process.start(bundles, files.initial());
+            process.follow(files);
         } catch (Refusal refusal) {
             log.fatal(refusal.reason());
             System.exit(1);

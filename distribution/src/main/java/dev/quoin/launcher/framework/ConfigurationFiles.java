@@ -3,22 +3,35 @@ package dev.quoin.launcher.framework;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
-import dev.quoin.lib.log.LogLevel;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The files {@code etc/PID.cfg} and {@code etc/FACTORY~NAME.cfg}, which configure the bundles that have no flags. */
 public final class ConfigurationFiles {
     private static final String VARIABLE = "QUOIN_CONFIG_DIR";
     private static final String SUFFIX = ".cfg";
     private static final String SET_BY_FLAGS = "dev\\.quoin\\.(member|endpoint|log|proxy)([.~].*)?";
+
+    private static final int BYTES_MAX = 4 << 20;
+    private static final Pattern ODD_SPACE = Pattern.compile("[\\p{Zs}\\u200B\\u2060]");
+    private static final Pattern INDENT = Pattern.compile("\\s*+");
+    private static final Pattern COMMENT = Pattern.compile("\\s*+[#!]");
+
+    /** A key with its separator and the spaces around both. */
+    private static final Pattern KEY = Pattern.compile("\\s*+(?:\\\\.|[^\\s=:\\\\])*+\\s*+[=:]?\\s*+");
 
     private ConfigurationFiles() {}
 
@@ -36,40 +49,80 @@ public final class ConfigurationFiles {
         return named.isEmpty() ? home.resolve("etc") : Path.of(named);
     }
 
-    /** The configurations of the flags and those of the files, by PID. */
+    /** Reads the files once, and returns their configurations and those of the flags, by PID. */
     public static Map<String, Map<String, Object>> addTo(
             Map<String, Map<String, Object>> ofFlags, Path directory, LaunchLog log) throws Refusal {
-        Map<String, Map<String, Object>> all = new TreeMap<>(ofFlags);
-        if (!Files.isDirectory(directory)) {
-            return all;
-        }
+        return new ConfigurationWatcher(directory, ofFlags, log).initial();
+    }
+
+    /** Lists the configuration files by PID. */
+    static Map<String, Path> list(Path directory) throws Refusal {
+        Map<String, Path> found = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[!.]*" + SUFFIX)) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
-                String pid = name.substring(0, name.length() - SUFFIX.length());
-                if (pid.matches(SET_BY_FLAGS) || ofFlags.containsKey(pid)) {
-                    log.write(LogLevel.WARN, "ignored a file whose settings are flags", "path", file.toString());
-                } else if (!pid.equals("features")) {
-                    all.put(pid, read(file));
-                }
+                found.put(name.substring(0, name.length() - SUFFIX.length()), file);
             }
-        } catch (IOException e) {
+        } catch (IOException | DirectoryIteratorException e) {
             throw new Refusal(Form.FATAL, "cannot read " + directory + ": " + e);
         }
-        return all;
+        found.remove("features");
+        return found;
     }
 
-    /** Reads UTF-8 or UTF-16: Windows editors write a byte order mark, and PowerShell writes UTF-16. */
+    static boolean isSetByFlags(String pid) {
+        return pid.matches(SET_BY_FLAGS);
+    }
+
+    /** Reads UTF-8, or what Windows tools write: a byte order mark, UTF-16, or Windows-1252. */
     static String text(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(BYTES_MAX + 1);
+        }
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("it is larger than " + (BYTES_MAX >> 20) + " MiB");
+        }
         boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
+        String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        boolean valid = utf16 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
+        return valid || text.startsWith("\uFEFF")
+                ? text.replace("\uFEFF", "")
+                : new String(bytes, Charset.forName("windows-1252"));
+    }
+
+    /** Replaces no-break and zero-width spaces, which come with text that is copied from a web page, by ordinary ones. */
+    static String plainSpaces(String text) {
+        return ODD_SPACE.matcher(text).replaceAll(" ");
+    }
+
+    /** Applies {@link #plainSpaces} around keys and values. The inside of a value stays as it is. */
+    private static String plainSyntax(String text) {
+        StringBuilder result = new StringBuilder();
+        boolean continued = false;
+        for (String line : text.lines().toList()) {
+            String plain = plainSpaces(line);
+            Matcher head = (continued ? INDENT : KEY).matcher(plain);
+            int start = head.lookingAt() ? head.end() : 0;
+            int end = Math.max(start, plain.stripTrailing().length());
+            result.append(plain, 0, start)
+                    .append(line, start, end)
+                    .append(plain, end, plain.length())
+                    .append('\n');
+            int backslashes = 0;
+            while (line.startsWith("\\", line.length() - backslashes - 1)) {
+                backslashes++;
+            }
+            continued = backslashes % 2 == 1
+                    && (continued || !COMMENT.matcher(plain).lookingAt());
+        }
+        return result.toString();
     }
 
     static Map<String, Object> read(Path file) throws Refusal {
         Properties properties = new Properties();
         try {
-            properties.load(new StringReader(text(file)));
+            properties.load(new StringReader(plainSyntax(text(file))));
         } catch (IOException | IllegalArgumentException e) {
             throw new Refusal(Form.FATAL, "cannot read " + file + ": " + e);
         }

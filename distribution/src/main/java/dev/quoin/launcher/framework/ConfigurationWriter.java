@@ -3,13 +3,16 @@ package dev.quoin.launcher.framework;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import java.util.Dictionary;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 
 /** Writes configurations to Config Admin, by reflection, because its interface is loaded inside the framework. */
-public final class ConfigurationWriter {
+public final class ConfigurationWriter implements ConfigurationWatcher.Target {
     private static final String SERVICE = "org.osgi.service.cm.ConfigurationAdmin";
     private static final String CONFIGURATION = "org.osgi.service.cm.Configuration";
     /** Any bundle may receive the configuration. */
@@ -26,35 +29,64 @@ public final class ConfigurationWriter {
         this.context = context;
     }
 
+    @Override
     public void write(Map<String, Map<String, Object>> configurations) throws Refusal {
+        Map<String, Map<String, Object>> all = new TreeMap<>(configurations);
+        configurations.forEach((pid, properties) -> {
+            if (pid.matches(CHECKED)) {
+                all.put(pid + EFFECTIVE, properties);
+            }
+        });
+        for (Map.Entry<String, Map<String, Object>> entry : all.entrySet()) {
+            change(
+                    entry.getKey(),
+                    (type, configuration) -> type.getMethod("update", Dictionary.class)
+                            .invoke(configuration, FrameworkUtil.asDictionary(entry.getValue())));
+        }
+    }
+
+    @Override
+    public void delete(String pid, Map<String, Object> properties) throws Refusal {
+        change(pid, (type, configuration) -> {
+            if (type.getMethod("getProperties").invoke(configuration) instanceof Dictionary<?, ?> present
+                    && withoutPids(FrameworkUtil.asMap(present)).equals(withoutPids(properties))) {
+                type.getMethod("delete").invoke(configuration);
+            }
+        });
+    }
+
+    /** Config Admin sets these properties itself. */
+    private static Map<Object, Object> withoutPids(Map<?, ?> properties) {
+        Map<Object, Object> rest = new HashMap<>(properties);
+        rest.keySet().removeAll(Set.of("service.pid", "service.factoryPid", "service.bundleLocation"));
+        return rest;
+    }
+
+    private interface Change {
+        void apply(Class<?> type, Object configuration) throws ReflectiveOperationException;
+    }
+
+    private void change(String pid, Change change) throws Refusal {
         Object admin = NamedService.find(context, SERVICE)
                 .<Object>map(context::getService)
                 .orElseThrow(() -> new Refusal(Form.FATAL, "no Config Admin among the features"));
         try {
             ClassLoader loader = admin.getClass().getClassLoader();
             Class<?> adminType = Class.forName(SERVICE, false, loader);
-            Class<?> configurationType = Class.forName(CONFIGURATION, false, loader);
-            Map<String, Map<String, Object>> all = new TreeMap<>(configurations);
-            configurations.forEach((pid, properties) -> {
-                if (pid.matches(CHECKED)) {
-                    all.put(pid + EFFECTIVE, properties);
-                }
-            });
-            for (Map.Entry<String, Map<String, Object>> entry : all.entrySet()) {
-                String[] pid = entry.getKey().split("~", 2);
-                Object configuration = pid.length == 1
-                        ? adminType
-                                .getMethod("getConfiguration", String.class, String.class)
-                                .invoke(admin, pid[0], ANY_LOCATION)
-                        : adminType
-                                .getMethod("getFactoryConfiguration", String.class, String.class, String.class)
-                                .invoke(admin, pid[0], pid[1], ANY_LOCATION);
-                configurationType
-                        .getMethod("update", Dictionary.class)
-                        .invoke(configuration, FrameworkUtil.asDictionary(entry.getValue()));
-            }
+            String[] parts = pid.split("~", 2);
+            Object configuration = parts.length == 1
+                    ? adminType
+                            .getMethod("getConfiguration", String.class, String.class)
+                            .invoke(admin, pid, ANY_LOCATION)
+                    : adminType
+                            .getMethod("getFactoryConfiguration", String.class, String.class, String.class)
+                            .invoke(admin, parts[0], parts[1], ANY_LOCATION);
+            change.apply(Class.forName(CONFIGURATION, false, loader), configuration);
         } catch (ReflectiveOperationException e) {
-            throw new Refusal(Form.FATAL, "configuration is not taken: " + e);
+            throw new Refusal(
+                    Form.FATAL,
+                    "Config Admin refuses the configuration " + pid + ": "
+                            + Objects.requireNonNullElse(e.getCause(), e));
         }
     }
 }

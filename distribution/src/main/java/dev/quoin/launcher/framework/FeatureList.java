@@ -53,7 +53,7 @@ public final class FeatureList {
         }
         StringBuilder content = new StringBuilder();
         try {
-            String text = ConfigurationFiles.text(home.resolve(CHOICE_FILE));
+            String text = ConfigurationFiles.plainSpaces(ConfigurationFiles.text(home.resolve(CHOICE_FILE)));
             for (String line : text.lines().toList()) {
                 content.append(line.strip().startsWith("#") ? "" : line).append(' ');
             }

@@ -3,6 +3,7 @@ package dev.quoin.launcher.process;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
+import dev.quoin.launcher.framework.ConfigurationWatcher;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.MemberBundles;
@@ -108,6 +109,17 @@ public final class ServerProcess {
                 status = refusal.status();
                 throw refusal;
             }
+        } catch (IllegalStateException e) {
+            if (!ending) {
+                throw e;
+            }
+        }
+    }
+
+    /** Applies changes of the configuration files from now on, unless a signal has already stopped the framework. */
+    public void follow(ConfigurationWatcher files) {
+        try {
+            Optional.ofNullable(framework.context()).ifPresent(files::start);
         } catch (IllegalStateException e) {
             if (!ending) {
                 throw e;
