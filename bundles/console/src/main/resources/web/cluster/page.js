@@ -5,6 +5,7 @@ import { metrics } from "../metrics.js";
 import { remedy, stoppedBundles } from "../stopped.js";
 import { archivePanel } from "./archive.js";
 import { charts } from "./charts.js";
+import { followComparison } from "./comparison.js";
 import { describeMembers, memberTable } from "./members.js";
 import { addMemberForm, memberControls } from "./membership.js";
 import { problems } from "./problems.js";
@@ -25,8 +26,8 @@ function recentlyStopped() {
   };
 }
 
-function verdict(members, status, samples, stopped) {
-  const found = problems(members, status, samples).map(([what, advice]) => bad(h("strong", {}, what), " ", advice));
+function verdict(all, samples, stopped) {
+  const found = all.map(([what, advice]) => bad(h("strong", {}, what), " ", advice));
   const ready = isReady();
   return [
     found,
@@ -47,7 +48,10 @@ export function clusterPage(main, signal) {
   ];
   let members = [];
   const latest = () => members;
-  fill(main, health, card("Members", list, session.root && addMemberForm(latest, outcome), outcome), plots, archive);
+  const memberCard = card("Members", list, session.root && addMemberForm(latest, outcome), outcome);
+  const compared = h("div", { id: "comparison" });
+  fill(main, health, memberCard, plots, compared, archive);
+  const differences = session.root ? followComparison(compared, signal) : () => [];
   const plot = charts(plots, signal);
   const stoppedNow = recentlyStopped();
   const refresh = async () => {
@@ -59,7 +63,7 @@ export function clusterPage(main, signal) {
       own("history").then(plot),
     ]);
     members = describeMembers(listed, status, samples);
-    update(health, verdict(members, status, samples, stopped));
+    update(health, verdict([...problems(members, status, samples), ...differences()], samples, stopped));
     update(
       list,
       memberTable(members, (member) => session.root && memberControls(member, latest, outcome)),

@@ -8,6 +8,7 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.FilterState;
+import dev.quoin.api.status.StatusProblems;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -29,7 +30,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 /** Answers queries about bundles, and runs operations on them on one thread. */
-final class BundleOperations implements Operations {
+final class BundleOperations implements Operations, StatusProblems {
     record Tools(
             BundleContext context,
             InstalledBundles bundles,
@@ -176,6 +177,11 @@ final class BundleOperations implements Operations {
     public List<String> settingsProblems() {
         return Stream.concat(tools.tracker.settingsProblems().stream(), dataWarning().stream())
                 .toList();
+    }
+
+    @Override
+    public List<String> problems() {
+        return tools.tracker.statusProblems();
     }
 
     Optional<String> dataWarning() {

@@ -9,6 +9,7 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.status.StatusProblems;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
@@ -28,6 +29,7 @@ final class MemberTracker {
     private volatile @Nullable Member member;
     private volatile @Nullable Backends backends;
     private volatile @Nullable SettingsCheck settings;
+    private volatile @Nullable StatusProblems statusProblems;
 
     void bind(Member arrived) {
         member = arrived;
@@ -57,6 +59,21 @@ final class MemberTracker {
         if (settings == gone) {
             settings = null;
         }
+    }
+
+    void bind(StatusProblems arrived) {
+        statusProblems = arrived;
+    }
+
+    void unbind(StatusProblems gone) {
+        if (statusProblems == gone) {
+            statusProblems = null;
+        }
+    }
+
+    List<String> statusProblems() {
+        StatusProblems present = statusProblems;
+        return present == null ? List.of() : present.problems();
     }
 
     List<String> settingsProblems() {

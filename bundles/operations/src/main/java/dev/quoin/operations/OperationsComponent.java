@@ -7,6 +7,8 @@ import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.status.StatusSource;
 import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
@@ -59,6 +61,7 @@ public final class OperationsComponent {
         offered = List.of(
                 context.registerService(Operations.class, wiring.operations(), null),
                 context.registerService(Absence.class, wiring.missing(), null),
+                context.registerService(StatusSource.class, wiring.inventory(), null),
                 context.registerService(AdminGrpc.AsyncService.class, new AdminService(wiring.operations()), null),
                 context.registerService(
                         BiFunction.class.getName(),
@@ -121,5 +124,14 @@ public final class OperationsComponent {
 
     void unbindSettings(SettingsCheck settings) {
         tracker.unbind(settings);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindProblems(StatusProblems problems) {
+        tracker.bind(problems);
+    }
+
+    void unbindProblems(StatusProblems problems) {
+        tracker.unbind(problems);
     }
 }

@@ -61,6 +61,7 @@ final class OperationsWiring implements AutoCloseable {
     private final BundleContext context;
     private final UpdateCheck check;
     private final Launcher launcher;
+    private final BundleInventory inventory;
     private final MissingBundles missing;
     private final UnavailableHandler pages;
     private final OperationThread thread = new OperationThread(System::nanoTime);
@@ -90,6 +91,8 @@ final class OperationsWiring implements AutoCloseable {
         Overrides overrides = new Overrides(path(context, OVERRIDES), added);
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
+        inventory = new BundleInventory(
+                bundles, components, added, overrides, context.getBundle().getVersion());
         ComponentStates componentStates = new ComponentStates(runtime, context);
         // A container also runs other products, whose components say nothing about the member.
         Predicate<Bundle> watched = bundle -> added.isUsed() || InstalledBundles.usesOurs(bundle);
@@ -147,6 +150,10 @@ final class OperationsWiring implements AutoCloseable {
 
     BundleOperations operations() {
         return operations;
+    }
+
+    BundleInventory inventory() {
+        return inventory;
     }
 
     UpdateCheck check() {

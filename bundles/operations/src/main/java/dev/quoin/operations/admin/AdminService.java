@@ -4,6 +4,7 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.operations.Step;
+import dev.quoin.api.status.StatusProblems;
 import dev.quoin.rpc.admin.BundleRequest;
 import dev.quoin.rpc.admin.CancelRequest;
 import dev.quoin.rpc.admin.CancelResponse;
@@ -14,6 +15,8 @@ import dev.quoin.rpc.admin.ListBackendsRequest;
 import dev.quoin.rpc.admin.ListBackendsResponse;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListBundlesResponse;
+import dev.quoin.rpc.admin.ListClusterProblemsRequest;
+import dev.quoin.rpc.admin.ListClusterProblemsResponse;
 import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
 import dev.quoin.rpc.admin.ListFiltersRequest;
@@ -30,6 +33,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -129,6 +133,17 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 observer,
                 ListSettingsProblemsResponse.newBuilder()
                         .addAllProblems(operations.settingsProblems())
+                        .build());
+    }
+
+    @Override
+    public void listClusterProblems(
+            ListClusterProblemsRequest request, StreamObserver<ListClusterProblemsResponse> observer) {
+        List<String> problems = operations instanceof StatusProblems status ? status.problems() : List.of();
+        answer(
+                observer,
+                ListClusterProblemsResponse.newBuilder()
+                        .addAllProblems(problems)
                         .build());
     }
 

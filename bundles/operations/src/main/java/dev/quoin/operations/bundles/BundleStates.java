@@ -50,7 +50,10 @@ public final class BundleStates {
         String reason = "";
         switch (bundle.getState()) {
             case Bundle.ACTIVE, Bundle.STARTING -> {
-                Set<String> waits = components.waitsFor(bundle);
+                // Quoin's own bundles, and a host's, have optional components that normally stay unconfigured.
+                boolean plugin =
+                        InstalledBundles.isPlugin(bundle) || (added.test(bundle) && !InstalledBundles.isOurs(bundle));
+                Set<String> waits = plugin ? components.awaited(bundle) : components.waitsFor(bundle);
                 condition = waits.isEmpty() ? Condition.RUNNING : Condition.WAITING;
                 reason = waits.isEmpty() ? "" : "waiting for " + String.join(", ", waits);
             }

@@ -2,6 +2,7 @@ package dev.quoin.operations.bundles;
 
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -56,6 +57,25 @@ public final class Components {
             }
         }
         return interfaces;
+    }
+
+    /** Names what a bundle's components wait for: the interfaces of services, and required configurations. */
+    public Set<String> awaited(Bundle bundle) {
+        Set<String> awaited = new LinkedHashSet<>(waitsFor(bundle));
+        missingConfigurations(bundle).forEach(pid -> awaited.add("the configuration " + pid));
+        return awaited;
+    }
+
+    /** The PIDs of the enabled components that lack a required configuration. SCR does not tell which of several PIDs it is. */
+    public List<String> missingConfigurations(Bundle bundle) {
+        return runtime.getComponentDescriptionDTOs(bundle).stream()
+                .filter(component ->
+                        "require".equals(component.configurationPolicy) && runtime.isComponentEnabled(component))
+                .filter(component -> runtime.getComponentConfigurationDTOs(component).stream()
+                        .allMatch(instance -> instance.state == ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION))
+                .flatMap(component -> Arrays.stream(component.configurationPid))
+                .distinct()
+                .toList();
     }
 
     private static boolean isOffered(String type, @Nullable String target, Bundle bundle) {

@@ -80,6 +80,13 @@ public final class InstalledBundles {
                                 .anyMatch(wire -> isOurs(wire.getProvider().getBundle())));
     }
 
+    /** Whether a third party's bundle uses Quoin's API or client, and not only a library that Quoin packages. */
+    public static boolean isPlugin(Bundle bundle) {
+        return !isOurs(bundle)
+                && String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
+                        .contains(PREFIX);
+    }
+
     /** A bundle's symbolic name, or a substitute if it has none. */
     public static String name(Bundle bundle) {
         String name = bundle.getSymbolicName();

@@ -77,9 +77,16 @@ public final class BundleInstall {
             installed.forEach(this::rollBack);
             throw e;
         }
+        StringBuilder warnings = new StringBuilder();
+        for (Bundle bundle : installed) {
+            for (String warning : InstallWarnings.of(bundle, components)) {
+                LOG.warn(warning);
+                warnings.append("\nwarning: ").append(warning);
+            }
+        }
         return jars.stream()
                 .map(jar -> jar.name() + " " + jar.version())
-                .collect(Collectors.joining(", ", "installed ", ""));
+                .collect(Collectors.joining(", ", "installed ", warnings));
     }
 
     private List<CandidateJar> read(List<Path> files) throws OperationException {

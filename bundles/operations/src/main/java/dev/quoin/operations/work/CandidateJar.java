@@ -43,7 +43,7 @@ record CandidateJar(Path file, String name, String version) {
             if (name == null) {
                 throw new OperationException(
                         file + " is not a bundle: its manifest has no Bundle-SymbolicName",
-                        "Use the jar that the bundle's build produced.");
+                        "Use the jar that the bundle's build produced. " + InstallWarnings.LAST_LINE);
             }
             int directives = name.indexOf(';');
             return new CandidateJar(

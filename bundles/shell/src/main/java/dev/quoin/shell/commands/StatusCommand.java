@@ -3,6 +3,7 @@ package dev.quoin.shell.commands;
 import com.google.gson.JsonObject;
 import dev.quoin.rpc.admin.Filter;
 import dev.quoin.rpc.admin.ListBundlesRequest;
+import dev.quoin.rpc.admin.ListClusterProblemsRequest;
 import dev.quoin.rpc.admin.ListFiltersRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.StatusRequest;
@@ -27,7 +28,12 @@ final class StatusCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private QuoinCommand quoin;
 
-    private record Report(StatusResponse status, List<String> problems, List<String> failures, List<Filter> filters) {}
+    private record Report(
+            StatusResponse status,
+            List<String> problems,
+            List<String> failures,
+            List<Filter> filters,
+            List<String> warnings) {}
 
     @Override
     public Integer call() throws Exception {
@@ -35,7 +41,8 @@ final class StatusCommand implements Callable<Integer> {
                 stub.status(StatusRequest.getDefaultInstance()),
                 settingsProblems(stub),
                 failures(stub),
-                filters(stub)));
+                filters(stub),
+                clusterProblems(stub)));
         quoin.target.print(quoin.target.isJson() ? json(report) : table(report));
         return report.status().getReady() && report.failures().isEmpty() ? 0 : 1;
     }
@@ -49,6 +56,11 @@ final class StatusCommand implements Callable<Integer> {
 
     private static List<String> settingsProblems(AdminGrpc.AdminBlockingStub stub) {
         return unlessUnknown(() -> stub.listSettingsProblems(ListSettingsProblemsRequest.getDefaultInstance())
+                .getProblemsList());
+    }
+
+    private static List<String> clusterProblems(AdminGrpc.AdminBlockingStub stub) {
+        return unlessUnknown(() -> stub.listClusterProblems(ListClusterProblemsRequest.getDefaultInstance())
                 .getProblemsList());
     }
 
@@ -74,6 +86,7 @@ final class StatusCommand implements Callable<Integer> {
         object.add("settings_problems", MessageJson.json(report.problems()));
         object.add("failed_components", MessageJson.json(report.failures()));
         object.add("filters", MessageJson.json(report.filters()));
+        object.add("cluster_problems", MessageJson.json(report.warnings()));
         return object + "\n";
     }
 
@@ -85,6 +98,7 @@ final class StatusCommand implements Callable<Integer> {
         table.row("state", status.getReady() ? serving : "not serving: " + status.getReason());
         failures.forEach(failure -> table.row("failed", failure));
         report.problems().forEach(problem -> table.row("bad setting", problem));
+        report.warnings().forEach(warning -> table.row("warning", warning.replaceAll("\\p{Cc}", " ")));
         table.row("data directory", status.getDataDir());
         // The zeros of a member that is away would read as a store that has lost everything.
         if (!status.getMemberId().isEmpty()) {

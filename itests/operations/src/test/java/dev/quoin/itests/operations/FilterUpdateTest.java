@@ -3,15 +3,18 @@ package dev.quoin.itests.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Tools;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -115,6 +118,28 @@ final class FilterUpdateTest {
         }
         assertThat(held.join()).startsWith("200 ");
         member.awaitReady();
+    }
+
+    @Test
+    void theClusterStatusShowsTheBundleAndItsFilter() throws Exception {
+        Await.until(
+                "the hash of the jar",
+                () -> Tools.quoin("cluster", "status", "--endpoints", member.endpoint())
+                        .text()
+                        .matches("(?s).*bundles +com.example.guard +1.0.0 added [0-9a-f]{12}\n.*guard. +active\n.*"));
+    }
+
+    @Test
+    void anInstallNamesAComponentThatTheManifestOmits() throws Exception {
+        Path jar = ThirdParty.pack(
+                directory,
+                "com.example.omitted",
+                "1.0.0",
+                Map.of(),
+                Map.of("part.xml", "<scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.4.0'/>"));
+        assertThat(member.quoin("bundle", "install", jar.toString()))
+                .contains("part.xml", "no Service-Component header");
+        member.quoin("bundle", "uninstall", "com.example.omitted");
     }
 
     @Test

@@ -43,6 +43,13 @@ public final class GuardBundle {
         return pack(directory, Map.of("OSGI-INF/guard.xml", FILTER.formatted("GuardFilter")));
     }
 
+    /** Its filter requires the configuration {@code guard}. */
+    static Path configured(Path directory) throws IOException {
+        String component = FILTER.formatted("GuardFilter")
+                .replace("name=\"guard\"", "name=\"guard\" configuration-policy=\"require\"");
+        return pack(directory, Map.of("OSGI-INF/guard.xml", component));
+    }
+
     /** Its filter's class does not exist. */
     static Path broken(Path directory) throws IOException {
         return pack(directory, Map.of("OSGI-INF/guard.xml", FILTER.formatted("Missing")));

@@ -5,6 +5,7 @@ import dev.quoin.ctl.Commands;
 import dev.quoin.ctl.application.ConfigCommand;
 import dev.quoin.ctl.application.SingletonCommand;
 import dev.quoin.ctl.archive.ArchiveCommand;
+import dev.quoin.ctl.cluster.ClusterCommand;
 import dev.quoin.ctl.limit.LimitCommand;
 import dev.quoin.shell.commands.AdminException;
 import dev.quoin.shell.commands.Connection;
@@ -26,6 +27,7 @@ import picocli.CommandLine.ScopeType;
             "It connects to quoin.sock in the data directory: run it on the member's machine, as the member's user."
         },
         subcommands = {
+            ClusterCommand.class,
             UsageCommand.class,
             ArchiveCommand.class,
             LimitCommand.class,
