@@ -70,10 +70,6 @@ public final class ConfigurationFiles {
         return found;
     }
 
-    static boolean isSetByFlags(String pid) {
-        return pid.matches(SET_BY_FLAGS);
-    }
-
     /** Reads UTF-8, or what Windows tools write: a byte order mark, UTF-16, or Windows-1252. */
     static String text(Path file) throws IOException {
         byte[] bytes;
