@@ -85,7 +85,9 @@ final class BundleOperations implements Operations, StatusProblems {
     private String orRequired(String bundle, String result) {
         boolean required = filters().stream()
                 .anyMatch(filter -> filter.required() && filter.bundle().equals(bundle));
-        return required ? result + "; requests wait for its filter, because --required-filters names it" : result;
+        return required
+                ? result + "; requests wait for its filter, because the deployment or --required-filters names it"
+                : result;
     }
 
     private String reason() {

@@ -1,6 +1,7 @@
 package dev.quoin.operations;
 
 import dev.quoin.api.backend.Backends;
+import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.operations.Operations;
@@ -12,6 +13,7 @@ import dev.quoin.api.status.StatusSource;
 import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -68,6 +70,9 @@ public final class OperationsComponent {
                         wiring.check(),
                         FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.UPDATE_CHECK))));
         wiring.start();
+        // Only now does Operations know of a refresh that has restarted this bundle.
+        offered = new ArrayList<>(offered);
+        offered.add(0, context.registerService(ManagedBundles.class, wiring.jars(), null));
     }
 
     @Modified

@@ -68,6 +68,7 @@ final class OperationsWiring implements AutoCloseable {
     private final QueryExecutor questions = new QueryExecutor();
     private final StartStop startStop;
     private final BundleOperations operations;
+    private final BundleJars jars;
     private AdminSocket socket;
     private Path socketDirectory;
     private final BundleListener bundleListener = this::changed;
@@ -130,6 +131,7 @@ final class OperationsWiring implements AutoCloseable {
                         new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
                 config);
+        jars = new BundleJars(bundles, added, overrides, operations);
         socketDirectory = Path.of(directory(config));
         socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
@@ -154,6 +156,10 @@ final class OperationsWiring implements AutoCloseable {
 
     BundleInventory inventory() {
         return inventory;
+    }
+
+    BundleJars jars() {
+        return jars;
     }
 
     UpdateCheck check() {

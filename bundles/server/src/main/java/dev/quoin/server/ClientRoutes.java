@@ -139,7 +139,9 @@ public final class ClientRoutes implements HttpHandler {
     }
 
     private String waitingFor() {
-        return status().map(MemberStatus::waitingFor).orElse("");
+        MemberComponent present = member;
+        String step = status().map(MemberStatus::waitingFor).orElse("");
+        return step.isEmpty() && present != null && present.waitsForDeployment() ? "waiting for the deployment" : step;
     }
 
     /** Why the readiness check {@code bundles} fails, or the empty string. Replacing an optional bundle does not fail it. */

@@ -3,6 +3,7 @@ package dev.quoin.server;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.deploy.DeploymentGate;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
@@ -128,6 +129,18 @@ public final class DependenciesComponent {
     void unbindExemptKeys(Map<String, Object> properties) {
         filters.exemptKeys().remove(properties);
     }
+
+    @Reference(
+            service = DeploymentGate.class,
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            updated = "bindDeployment")
+    void bindDeployment(Map<String, Object> properties) {
+        filters.putDeploymentGate(properties);
+    }
+
+    /** What the deployment demands stays in force while the bundle {@code deploy} is updated or stopped. */
+    void unbindDeployment(Map<String, Object> properties) {}
 
     @Deactivate
     void stop() {

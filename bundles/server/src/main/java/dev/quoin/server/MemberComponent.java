@@ -41,6 +41,7 @@ public final class MemberComponent {
         this.context = context;
         filters = dependencies.all().filters();
         filters.require(MemberOptions.requiredFilters(config));
+        filters.enforceDeployment(MemberOptions.enforcesDeployment(config));
         supervisor = new MemberSupervisor(
                 MemberOptions.of(config),
                 dependencies.all(),
@@ -56,6 +57,7 @@ public final class MemberComponent {
     void modified(MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
         filters.require(MemberOptions.requiredFilters(config));
+        filters.enforceDeployment(MemberOptions.enforcesDeployment(config));
         supervisor.configure(MemberOptions.of(config));
     }
 
@@ -68,6 +70,10 @@ public final class MemberComponent {
     /** For this bundle's HTTP handlers. */
     MemberStatus status() {
         return supervisor.status();
+    }
+
+    boolean waitsForDeployment() {
+        return filters.waitsForDeployment();
     }
 
     List<FilterState> filters() {

@@ -99,6 +99,10 @@ public @interface MemberConfig {
 
     String[] required$_$filters() default {};
 
+    String[] deploy$_$public$_$keys() default {};
+
+    boolean deploy$_$optional() default false;
+
     long raft$_$read$_$timeout() default 5_000;
 
     long raft$_$write$_$timeout() default 5_000;

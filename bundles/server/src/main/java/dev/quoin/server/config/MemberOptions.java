@@ -211,6 +211,11 @@ public record MemberOptions(
         return split(config.required$_$filters());
     }
 
+    /** Returns whether client requests wait until the member has its cluster's deployment. */
+    public static boolean enforcesDeployment(MemberConfig config) {
+        return !split(config.deploy$_$public$_$keys()).isEmpty() && !config.deploy$_$optional();
+    }
+
     private static List<String> split(String[] values) {
         return List.of(String.join(",", values).split(",", -1)).stream()
                 .map(String::trim)

@@ -67,6 +67,20 @@ public final class FilterChain implements AutoCloseable {
         table.require(bundles);
     }
 
+    /** Sets whether requests wait until the member has the cluster's deployment. */
+    public void enforceDeployment(boolean enforced) {
+        table.changeDeployment(demands -> demands.enforcing(enforced));
+    }
+
+    /** Takes the properties of the service {@code DeploymentGate}. */
+    public void putDeploymentGate(Map<String, ?> properties) {
+        table.changeDeployment(demands -> demands.with(properties));
+    }
+
+    public boolean waitsForDeployment() {
+        return table.waitsForDeployment();
+    }
+
     /** Makes requests wait for the filters that have not started yet. To be called before the member serves; may block. */
     public void expectDeclared() {
         table.expectDeclared();

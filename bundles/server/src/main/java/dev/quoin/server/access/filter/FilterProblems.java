@@ -30,7 +30,9 @@ final class FilterProblems {
                                 : "its bundle is not running";
                 };
         return subject(id) + " is missing, and its requests wait: " + cause + " ("
-                + (required ? "--required-filters names it" : "quoin bundle stop " + id.shortBundle() + " removes it")
+                + (required
+                        ? "the deployment or --required-filters names it"
+                        : "quoin bundle stop " + id.shortBundle() + " removes it")
                 + ")";
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,7 @@ final class FilterTable implements AutoCloseable {
     private final List<Absent> absent = new ArrayList<>();
     private final Map<FilterId, FilterCounts> counts = new HashMap<>();
     private List<String> required = List.of();
+    private DeploymentDemands deployment = DeploymentDemands.UNKNOWN;
 
     FilterTable(MemberExecutors executors, FilterBundles bundles, Meters meters) {
         this.executors = executors;
@@ -92,6 +94,15 @@ final class FilterTable implements AutoCloseable {
     synchronized void require(List<String> bundleNames) {
         required = List.copyOf(bundleNames);
         publish();
+    }
+
+    synchronized void changeDeployment(UnaryOperator<DeploymentDemands> change) {
+        deployment = change.apply(deployment);
+        publish();
+    }
+
+    synchronized boolean waitsForDeployment() {
+        return deployment.holdsRequests();
     }
 
     void put(RequestFilter filter, Map<String, ?> properties) {
@@ -213,7 +224,7 @@ final class FilterTable implements AutoCloseable {
     }
 
     private boolean isRequired(FilterId id) {
-        return required.stream().anyMatch(id::isOf);
+        return deployment.addTo(required).stream().anyMatch(id::isOf);
     }
 
     /** Whether the filter's bundle is required, and has no filter registered. */
@@ -223,7 +234,7 @@ final class FilterTable implements AutoCloseable {
 
     /** The required bundles of which no filter is known. */
     private List<FilterId> unseen() {
-        return required.stream()
+        return deployment.addTo(required).stream()
                 .filter(name -> registered.values().stream().noneMatch(one -> one.id.isOf(name)))
                 .filter(name -> absent.stream().noneMatch(one -> one.id.isOf(name)))
                 .map(name -> new FilterId(name, ""))
@@ -239,6 +250,9 @@ final class FilterTable implements AutoCloseable {
                 .forEach(one -> all.add(new Link(one.id, one.selection, one.runner)));
         absent.forEach(one -> all.add(new Link(one.id, one.selection, null)));
         unseen().forEach(id -> all.add(new Link(id, Selection.ALL, null)));
+        if (deployment.holdsRequests()) {
+            all.add(new Link(DeploymentDemands.GATE, Selection.ALL, null));
+        }
         all.sort(
                 Comparator.comparingInt((Link link) -> link.selection.ranking()).reversed());
         links = List.copyOf(all);
@@ -264,6 +278,9 @@ final class FilterTable implements AutoCloseable {
             }
         }
         unseen().forEach(id -> add(states, id, Condition.MISSING, FilterProblems.missing(id, true, Status.REMOVED)));
+        if (deployment.holdsRequests()) {
+            add(states, DeploymentDemands.GATE, Condition.MISSING, deployment.problem());
+        }
         return states.values().stream()
                 .sorted(Comparator.comparing(FilterState::bundle).thenComparing(FilterState::name))
                 .toList();
