@@ -76,6 +76,7 @@
     <module>bundles/rsa.discovery</module>
     <module>bundles/proxy</module>
     <module>bundles/operations</module>
+    <module>bundles/deploy</module>
     <module>bundles/shell</module>
     <module>distribution/tools/archiver</module>
     <module>distribution/tools/admin-tools</module>

@@ -172,6 +172,12 @@
     <bundle start-level="30">mvn:dev.quoin/oidc/${project.version}</bundle>
   </feature>
 
+  <feature name="quoin-deploy" version="${project.version}" install="manual"
+           description="Follows the deployments of quoin deploy, if deploy-public-keys is set">
+    <feature>quoin-server</feature>
+    <bundle start-level="30">mvn:dev.quoin/deploy/${project.version}</bundle>
+  </feature>
+
   <feature name="quoin-profiling" version="${project.version}" install="manual"
            description="JVM profiles at /debug/pprof/, served if enable-pprof is set">
     <feature>quoin-runtime</feature>
@@ -237,6 +243,7 @@
   <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
   <feature name="limits" version="${project.version}" install="manual" hidden="true"><feature>quoin-limits</feature></feature>
   <feature name="oidc" version="${project.version}" install="manual" hidden="true"><feature>quoin-oidc</feature></feature>
+  <feature name="deploy" version="${project.version}" install="manual" hidden="true"><feature>quoin-deploy</feature></feature>
   <feature name="profiling" version="${project.version}" install="manual" hidden="true"><feature>quoin-profiling</feature></feature>
   <feature name="tracing" version="${project.version}" install="manual" hidden="true"><feature>quoin-tracing</feature></feature>
   <feature name="archive" version="${project.version}" install="manual" hidden="true"><feature>quoin-archive</feature></feature>

@@ -192,7 +192,7 @@ add_bundles() {
 run_tool() {
   tool_options
   path=$home/lib/launcher.jar:$home/lib/ctl.jar:$home/lib/shell.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar
-  path=$path:$home/lib/client.jar:$home/lib/archiver.jar
+  path=$path:$home/lib/client.jar:$home/lib/archiver.jar:$home/lib/snakeyaml.jar
   add_bundles all
   # Last, all other bundles: a third party's storage engine and its libraries.
   others=$(cd "$home/system" && find -L . -name '*.jar')

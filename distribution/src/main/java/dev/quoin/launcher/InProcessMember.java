@@ -102,7 +102,8 @@ public final class InProcessMember implements AutoCloseable {
         Launch launch = new Launch(out, out, Map.of(), settings -> kept(EtcdLog.open(settings), logs));
         try {
             Launch.Plan plan = launch.plan(flags).orElseThrow(() -> new IllegalArgumentException(launch.reason()));
-            List<String> chosen = features.isEmpty() ? FeatureList.chosen(home, "") : features;
+            List<String> chosen = FeatureList.withImplied(
+                    features.isEmpty() ? FeatureList.chosen(home, "") : features, plan.settings());
             FeatureList known = FeatureList.of(home);
             SharedLibraries shared = SharedLibraries.of(InProcessMember.class.getClassLoader(), home);
             List<BundleEntry> bundles = shared.without(known.expand(chosen), home);

@@ -77,7 +77,7 @@ public final class Main {
                 System.exit(ProxyPlan.v2(plan).run(home, log));
             }
             String variable = System.getenv().getOrDefault("QUOIN_FEATURES", "");
-            List<String> features = FeatureList.chosen(home, variable);
+            List<String> features = FeatureList.withImplied(FeatureList.chosen(home, variable), plan.settings());
             FeatureList known = FeatureList.of(home);
             List<BundleEntry> bundles = known.expand(features);
             log.write(

@@ -20,8 +20,15 @@ import java.util.stream.Stream;
 public final class WindowsMain {
     private static final List<String> ETCDCTL_LIBRARIES =
             List.of("etcdctl.jar", "picocli.jar", "client.jar", "jna.jar");
-    private static final List<String> TOOL_LIBRARIES =
-            List.of("launcher.jar", "ctl.jar", "shell.jar", "lib.log.jar", "picocli.jar", "client.jar", "archiver.jar");
+    private static final List<String> TOOL_LIBRARIES = List.of(
+            "launcher.jar",
+            "ctl.jar",
+            "shell.jar",
+            "lib.log.jar",
+            "picocli.jar",
+            "client.jar",
+            "archiver.jar",
+            "snakeyaml.jar");
 
     private WindowsMain() {}
 

@@ -5,6 +5,7 @@ import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureFile.Feature;
+import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,13 @@ public final class FeatureList {
             throw new Refusal(Form.FATAL, "cannot read " + CHOICE_FILE + ": " + e);
         }
         return names(content.toString());
+    }
+
+    /** Adds the feature {@code deploy} if the member has public keys: without it, such a member would never serve. */
+    public static List<String> withImplied(List<String> chosen, Settings settings) {
+        return settings.list("deploy-public-keys").stream().allMatch(String::isBlank)
+                ? chosen
+                : Stream.concat(chosen.stream(), Stream.of("deploy")).distinct().toList();
     }
 
     private static List<String> names(String text) {

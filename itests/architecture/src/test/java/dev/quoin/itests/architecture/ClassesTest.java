@@ -28,6 +28,7 @@ final class ClassesTest {
             "dev.quoin.embedded.runtime",
             "dev.quoin.etcdctl.cli",
             "dev.quoin.settings.update",
+            "dev.quoin.deploy.format",
             "dev.quoin.calls",
             "dev.quoin.calls.lease",
             "dev.quoin.calls.member",
@@ -118,7 +119,7 @@ final class ClassesTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|etcdctl\\.cli|shell\\.commands)\\.).*")
+                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|deploy\\.format|etcdctl\\.cli|shell\\.commands)\\.).*")
                 .check(classesOf(BuiltBundle.of("ctl")));
     }
 

@@ -37,6 +37,7 @@ final class ManifestTest {
             "tracing",
             "archive",
             "archiver",
+            "deploy",
             "profiling",
             "console",
             "kubernetes",

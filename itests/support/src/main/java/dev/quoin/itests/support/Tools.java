@@ -76,8 +76,8 @@ public final class Tools {
         if (shared == null) {
             // Their log bypasses System.err, and would fill the build's output with Netty's warnings.
             System.getProperties().putIfAbsent("dev.quoin.log.level", "error");
-            List<Path> jars = new ArrayList<>(
-                    DistributionLoader.libraries("ctl", "shell", "lib.log", "picocli", "client", "archiver"));
+            List<Path> jars = new ArrayList<>(DistributionLoader.libraries(
+                    "ctl", "shell", "lib.log", "picocli", "client", "archiver", "snakeyaml"));
             jars.addAll(DistributionLoader.bundles());
             shared = new DistributionLoader(jars);
         }

@@ -6,6 +6,7 @@ import dev.quoin.ctl.application.ConfigCommand;
 import dev.quoin.ctl.application.SingletonCommand;
 import dev.quoin.ctl.archive.ArchiveCommand;
 import dev.quoin.ctl.cluster.ClusterCommand;
+import dev.quoin.ctl.deploy.DeployCommand;
 import dev.quoin.ctl.limit.LimitCommand;
 import dev.quoin.shell.commands.AdminException;
 import dev.quoin.shell.commands.Connection;
@@ -31,6 +32,7 @@ import picocli.CommandLine.ScopeType;
             UsageCommand.class,
             ArchiveCommand.class,
             LimitCommand.class,
+            DeployCommand.class,
             ConfigCommand.class,
             SingletonCommand.class,
             VersionCommand.class

@@ -1,0 +1,73 @@
+package dev.quoin.deploy;
+
+import dev.quoin.api.deploy.ManagedBundles;
+import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.api.server.Member;
+import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.deploy.local.Services;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/** Runs the {@link Agent} if the member has public keys. All that a deployment can update is a dynamic reference. */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = "dev.quoin.member" + SettingsCheck.EFFECTIVE,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class DeployComponent {
+    private final Services services;
+    private final Agent agent;
+
+    @Activate
+    public DeployComponent(BundleContext context, @Reference ConfigurationAdmin admin, DeployConfig config) {
+        Bundle framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
+        services = new Services(() -> (framework.getState() & (Bundle.STARTING | Bundle.ACTIVE)) == 0);
+        agent = new Agent(context, admin, services, config);
+    }
+
+    @Activate
+    void start() {
+        agent.start();
+    }
+
+    @Deactivate
+    void stop() throws InterruptedException {
+        agent.stop();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindMember(Member member) {
+        services.member.set(member);
+    }
+
+    void unbindMember(Member member) {
+        services.member.compareAndSet(member, null);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindBundles(ManagedBundles bundles) {
+        services.bundles.set(bundles);
+    }
+
+    void unbindBundles(ManagedBundles bundles) {
+        services.bundles.compareAndSet(bundles, null);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindPeers(PeerTransports peers) {
+        services.peers.set(peers);
+    }
+
+    void unbindPeers(PeerTransports peers) {
+        services.peers.compareAndSet(peers, null);
+    }
+}

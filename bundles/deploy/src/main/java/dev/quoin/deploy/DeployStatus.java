@@ -1,0 +1,56 @@
+package dev.quoin.deploy;
+
+import dev.quoin.api.status.StatusSource;
+import dev.quoin.deploy.format.Progress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Adds the deployment to the member's status. The agent's thread refreshes what needs I/O. */
+final class DeployStatus implements StatusSource {
+    private final Supplier<Progress> progress;
+    private volatile List<String> differences = List.of();
+    private volatile List<String> notes = List.of();
+    private volatile String error = "";
+
+    DeployStatus(Supplier<Progress> progress) {
+        this.progress = progress;
+    }
+
+    void inspected(List<String> newDifferences, List<String> newNotes) {
+        differences = newDifferences;
+        notes = newNotes;
+    }
+
+    /** Sets why the agent's last step failed, or the empty string, and returns whether that is a change. */
+    boolean setError(String text) {
+        boolean changed = !text.equals(error);
+        error = text;
+        return changed;
+    }
+
+    @Override
+    public Map<String, Map<String, String>> sections() {
+        Progress now = progress.get();
+        return Map.of("deployment", Map.of("serial", Long.toString(now.serial()), "state", now.state()));
+    }
+
+    @Override
+    public List<String> problems() {
+        Progress now = progress.get();
+        List<String> problems = new ArrayList<>(differences);
+        if (now.phase() == Progress.Phase.BLOCKED) {
+            problems.add("the member cannot follow deployment " + now.serial() + ": " + now.activity());
+        }
+        if (!error.isEmpty()) {
+            problems.add("the member cannot follow deployments: " + error);
+        }
+        return problems;
+    }
+
+    @Override
+    public List<String> notes() {
+        return notes;
+    }
+}

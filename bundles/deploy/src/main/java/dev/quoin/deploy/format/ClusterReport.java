@@ -1,0 +1,36 @@
+package dev.quoin.deploy.format;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The answer to {@link DeployMethods#STATUS}.
+ *
+ * @param cluster the name for which documents must be signed
+ * @param signed the answering member's deployment, whose signature it has verified
+ * @param keyProblem why {@link Deployment#KEY} does not hold that deployment, or the empty string
+ * @param inspections the inspections by member ID, if they were asked for
+ */
+public record ClusterReport(
+        String cluster,
+        SignedDeployment signed,
+        Outcome outcome,
+        String failure,
+        String keyProblem,
+        List<Peer> members,
+        Map<String, Inspection> inspections) {
+    /** Throws if members are still changing to the deployment, or returning from it. */
+    public void requireNoRollout() throws DeployException {
+        boolean returning = outcome == Outcome.FAILED
+                && members.stream()
+                        .anyMatch(member -> member.follows()
+                                && !member.progress().holdsClients()
+                                && (member.progress().phase() == Progress.Phase.PENDING
+                                        || member.progress().phase() == Progress.Phase.CHANGING));
+        if (outcome == Outcome.ROLLING || returning) {
+            throw new DeployException("the rollout of deployment "
+                    + signed.read().serial() + " is in progress; wait for it ('quoin deploy status')"
+                    + (returning ? "" : ", or undo it ('quoin deploy rollback')"));
+        }
+    }
+}

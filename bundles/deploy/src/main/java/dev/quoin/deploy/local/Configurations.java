@@ -1,0 +1,180 @@
+package dev.quoin.deploy.local;
+
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Setting;
+import dev.quoin.deploy.format.Sha256;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationEvent;
+import org.osgi.service.cm.ConfigurationListener;
+
+/** Writes a deployment's configurations to Config Admin. Messages name PIDs and properties, and never a value. */
+public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services) {
+    /** The private property that marks a deployed configuration. */
+    private static final String MARK = ".quoin.deploy";
+    /** The prefix of the PID under which a local configuration waits while a deployed one takes its place. */
+    private static final String REPLACED = "dev.quoin.deploy.replaced.";
+
+    private static final String BARRIER = "dev.quoin.deploy.barrier";
+    private static final String ANY_LOCATION = "?";
+    private static final int SECRET_BYTES_MAX = 1 << 20;
+    private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(60);
+
+    /** Returns the PIDs whose properties are not those of the content. */
+    List<String> differing(Content content) throws DeployException {
+        List<String> pids = new ArrayList<>();
+        for (String pid : content.configurations().keySet()) {
+            Map<String, Object> wanted = resolve(content, pid);
+            Map<String, Object> present = read(pid);
+            // A host adds properties of its own, so the mark lists ours.
+            if (!wanted.entrySet().stream()
+                    .allMatch(entry -> Objects.deepEquals(entry.getValue(), present.get(entry.getKey())))) {
+                pids.add(pid);
+            }
+        }
+        return pids;
+    }
+
+    /** Returns the PIDs of the deployed configurations that the content lacks. */
+    List<String> obsolete(Content content) throws DeployException {
+        return list("(" + MARK + "=*)").stream()
+                .map(Configuration::getPid)
+                .filter(pid -> !content.configurations().containsKey(pid))
+                .sorted()
+                .toList();
+    }
+
+    void write(Content content) throws DeployException {
+        for (String pid : differing(content)) {
+            try {
+                Map<String, Object> local = read(pid);
+                if (!local.isEmpty() && !local.containsKey(MARK)) {
+                    open(backup(pid)).update(FrameworkUtil.asDictionary(local));
+                }
+                open(pid).update(FrameworkUtil.asDictionary(resolve(content, pid)));
+                awaitDelivery();
+            } catch (IOException e) {
+                throw new DeployException("cannot write the configuration " + pid + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    void prune(Content content) throws DeployException {
+        for (String pid : obsolete(content)) {
+            try {
+                Map<String, Object> local = read(backup(pid));
+                if (local.isEmpty()) {
+                    open(pid).delete();
+                } else {
+                    open(pid).update(FrameworkUtil.asDictionary(local));
+                    open(backup(pid)).delete();
+                }
+                awaitDelivery();
+            } catch (IOException e) {
+                throw new DeployException("cannot remove the configuration " + pid + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** Config Admin delivers its events in order, so SCR has handled the earlier ones when a later one arrives. */
+    private void awaitDelivery() throws IOException {
+        CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+        ConfigurationListener listener = event -> {
+            if (event.getPid().equals(BARRIER) && event.getType() == ConfigurationEvent.CM_DELETED) {
+                delivered.complete(true);
+            }
+        };
+        ServiceRegistration<?> registration = context.registerService(ConfigurationListener.class, listener, null);
+        try {
+            open(BARRIER).delete();
+            services.await(delivered, DELIVERY_LIMIT);
+        } finally {
+            registration.unregister();
+        }
+    }
+
+    private static String backup(String pid) {
+        return REPLACED + Sha256.of(pid);
+    }
+
+    private Configuration open(String pid) throws IOException {
+        String[] parts = pid.split("~", 2);
+        return parts.length == 1
+                ? admin.getConfiguration(pid, ANY_LOCATION)
+                : admin.getFactoryConfiguration(parts[0], parts[1], ANY_LOCATION);
+    }
+
+    private Map<String, Object> read(String pid) throws DeployException {
+        List<Configuration> found = list("(service.pid=" + pid + ")");
+        Dictionary<String, Object> properties =
+                found.isEmpty() ? null : found.get(0).getProperties();
+        return properties == null ? Map.of() : new HashMap<>(FrameworkUtil.asMap(properties));
+    }
+
+    private List<Configuration> list(String filter) throws DeployException {
+        try {
+            Configuration[] found = admin.listConfigurations(filter);
+            return found == null ? List.of() : List.of(found);
+        } catch (IOException | InvalidSyntaxException e) {
+            throw new DeployException("cannot read the configurations: " + e, e);
+        }
+    }
+
+    private static Map<String, Object> resolve(Content content, String pid) throws DeployException {
+        Map<String, Object> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Map.Entry<String, Setting> entry :
+                content.configurations().getOrDefault(pid, Map.of()).entrySet()) {
+            String subject = "the property " + entry.getKey() + " of " + pid;
+            List<String> values = entry.getValue().values();
+            properties.put(
+                    entry.getKey(),
+                    switch (entry.getValue().kind()) {
+                        case TEXT -> values.get(0);
+                        case LIST -> values.toArray(String[]::new);
+                        case FILE -> file(values.get(0), subject);
+                        case ENV -> variable(values.get(0), subject);
+                    });
+        }
+        properties.put(MARK, properties.keySet().toString());
+        return properties;
+    }
+
+    private static String variable(String name, String subject) throws DeployException {
+        String value = System.getenv(name);
+        if (value == null) {
+            throw new DeployException(subject + " needs the environment variable " + name + ", which the member lacks");
+        }
+        return value;
+    }
+
+    private static String file(String path, String subject) throws DeployException {
+        try {
+            Path file = Path.of(path);
+            if (Files.size(file) > SECRET_BYTES_MAX || !Files.isRegularFile(file)) {
+                throw new DeployException(subject + " names " + path + ", which is not a file of at most 1 MiB");
+            }
+            return Files.readString(file).replaceAll("\\A\uFEFF|\\r?\\n\\z", "");
+        } catch (IOException | InvalidPathException e) {
+            throw new DeployException(
+                    subject + " needs the UTF-8 file " + path + ", which the member cannot read: " + e, e);
+        }
+    }
+}

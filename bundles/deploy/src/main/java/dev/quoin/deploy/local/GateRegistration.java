@@ -1,0 +1,40 @@
+package dev.quoin.deploy.local;
+
+import dev.quoin.api.deploy.DeploymentGate;
+import java.util.Dictionary;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+
+/** Registers the {@link DeploymentGate} at the first call, and then changes its properties. One thread calls it. */
+public final class GateRegistration implements DeploymentGate {
+    private final BundleContext context;
+    private @Nullable ServiceRegistration<?> registration;
+    private String lastReason = "";
+    private List<String> lastFilters = List.of();
+
+    public GateRegistration(BundleContext context) {
+        this.context = context;
+    }
+
+    public void set(String reason, List<String> requiredFilters) {
+        Dictionary<String, Object> properties = FrameworkUtil.asDictionary(
+                Map.of(WAITING_FOR, reason, REQUIRED_FILTERS, requiredFilters.toArray(String[]::new)));
+        if (registration == null) {
+            registration = context.registerService(DeploymentGate.class, this, properties);
+        } else if (!reason.equals(lastReason) || !requiredFilters.equals(lastFilters)) {
+            registration.setProperties(properties);
+        }
+        lastReason = reason;
+        lastFilters = requiredFilters;
+    }
+
+    public void unregister() {
+        if (registration != null) {
+            registration.unregister();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.quoin.deploy.local;
+
+import dev.quoin.api.backend.InstalledBackend;
+import dev.quoin.api.deploy.DeploymentGate;
+import dev.quoin.api.deploy.ManagedBundles;
+import dev.quoin.api.operations.BundleState;
+import dev.quoin.api.operations.Operations;
+import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Inspection;
+import dev.quoin.deploy.plan.Change;
+import dev.quoin.deploy.plan.ChangePlanner;
+import dev.quoin.deploy.plan.Inventory;
+import dev.quoin.deploy.rollout.LocalState;
+import dev.quoin.deploy.rollout.StateStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Compares the member with a deployment, and changes nothing. Thread-safe. */
+public record Inspector(
+        Services services, FrameworkInstallation installation, Configurations configurations, StateStore store) {
+    /** The bundles without whose services a rollout could neither continue nor return. */
+    private static final Set<String> COOPERATING = Set.of("dev.quoin.operations", "dev.quoin.server");
+
+    private static final String HOSTED = "its host manages the bundles, so the deployment's bundles are not installed";
+
+    /** Returns how the member differs from the content that it last reached. It does not wait for an operation to end. */
+    public Inspection inspect() {
+        ManagedBundles managed = services.bundles.get();
+        LocalState state = store.get();
+        Content running = state.running();
+        try {
+            if (managed == null) {
+                throw new DeployException("the bundle operations is not running, or is of an earlier release");
+            }
+            Inventory inventory = installation.inventory(managed);
+            Map<String, String> originals = new TreeMap<>();
+            List<String> notes = new ArrayList<>(notApplied(inventory, running));
+            inventory.bundles().forEach((name, bundle) -> {
+                if (!bundle.isAdded()) {
+                    originals.put(name, bundle.original());
+                }
+                if (!bundle.isOriginal() && !state.managed().contains(name)) {
+                    notes.add(name + " was " + (bundle.isAdded() ? "installed" : "updated")
+                            + " locally, and is not in the deployment");
+                }
+            });
+            return new Inspection(
+                    inventory.engine(),
+                    originals,
+                    state.intent().open() ? List.of() : differences(inventory, running),
+                    notes);
+        } catch (DeployException e) {
+            return new Inspection("", Map.of(), List.of(e.reason()), List.of());
+        }
+    }
+
+    private List<String> differences(Inventory inventory, Content running) {
+        List<String> found = new ArrayList<>();
+        for (Change change : new ChangePlanner(running, List.of()).outstanding(inventory)) {
+            if (change.kind() != Change.Kind.SWITCH || !inventory.engine().isEmpty()) {
+                found.add("the member was changed locally; applying the deployment again would " + change.describe());
+            }
+        }
+        try {
+            configurations
+                    .differing(running)
+                    .forEach(pid -> found.add("the configuration " + pid + " differs from the deployment's"));
+        } catch (DeployException e) {
+            found.add(e.reason());
+        }
+        return found;
+    }
+
+    private static List<String> notApplied(Inventory inventory, Content content) {
+        return inventory.hosted()
+                ? List.of(HOSTED)
+                : content.bundles().stream()
+                        .filter(inventory::setsAside)
+                        .map(bundle -> bundle.label()
+                                + " is set aside: the distribution's jar is not the one that it was deployed for")
+                        .toList();
+    }
+
+    /** Returns what the member would do to reach a content, and throws if it is clear that this would fail. The jars must be stored. */
+    public List<String> check(Content content) throws DeployException {
+        Inventory inventory = installation.inventory();
+        Operations operations = installation.idle().operations();
+        List<Change> changes = new ChangePlanner(content, store.get().managed()).plan(inventory, installation);
+        List<String> lines = new ArrayList<>();
+        configurations.differing(content).forEach(pid -> lines.add("configure " + pid));
+
+        boolean mayBringEngine = false;
+        for (Artifact bundle : inventory.applicable(content)) {
+            if (COOPERATING.contains(bundle.name()) && !installation.mayUse(bundle, DeploymentGate.class)) {
+                throw new DeployException(bundle.label() + " is of a release that cannot follow deployments");
+            }
+            mayBringEngine |= !bundle.name().matches("dev\\.quoin\\.(?!backend\\.).*")
+                    && installation.mayUse(bundle, InstalledBackend.class);
+        }
+        List<String> engines =
+                operations.backends().stream().map(InstalledBackend::name).toList();
+        if (!content.engine().isEmpty() && !engines.contains(content.engine()) && !mayBringEngine) {
+            throw new DeployException("there is no storage engine " + content.engine() + "; the member has "
+                    + String.join(", ", engines));
+        }
+        Inventory end = inventory;
+        for (Change change : changes) {
+            lines.add(change.describe());
+            end = end.after(change);
+        }
+        configurations.obsolete(content).forEach(pid -> lines.add("remove the configuration " + pid));
+
+        Set<String> present = inventory.hosted()
+                ? operations.bundles(true).stream().map(BundleState::name).collect(Collectors.toSet())
+                : end.bundles().keySet();
+        List<String> before = store.get().running().requiredFilters();
+        for (String name : content.requiredFilters()) {
+            if (!present.contains(name) && !present.contains("dev.quoin." + name)) {
+                throw new DeployException("the required filter " + name + " is not among the member's bundles; "
+                        + (inventory.hosted() ? "install it in the host" : "list its jar under 'bundles'"));
+            } else if (!before.contains(name)) {
+                lines.add("require the filter " + name);
+            }
+        }
+        before.stream()
+                .filter(name -> !content.requiredFilters().contains(name))
+                .forEach(name -> lines.add("no longer require the filter " + name));
+        lines.addAll(notApplied(inventory, content));
+        return lines;
+    }
+}

@@ -1,0 +1,90 @@
+package dev.quoin.deploy.local;
+
+import dev.quoin.api.deploy.ManagedBundles;
+import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.api.server.Member;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The services that come and go while a deployment updates their bundles, and the signal that this bundle stops. Thread-safe. */
+public final class Services {
+    public final AtomicReference<@Nullable Member> member = new AtomicReference<>();
+    public final AtomicReference<@Nullable ManagedBundles> bundles = new AtomicReference<>();
+    public final AtomicReference<@Nullable PeerTransports> peers = new AtomicReference<>();
+
+    private static final long POLL_MILLIS = 20;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final BooleanSupplier frameworkStops;
+
+    public Services(BooleanSupplier frameworkStops) {
+        this.frameworkStops = frameworkStops;
+    }
+
+    public Member servingMember() throws IOException {
+        Member present = member.get();
+        if (present == null || !present.serving()) {
+            throw new IOException("the member is starting or stopping");
+        }
+        return present;
+    }
+
+    /** Ends all waits. No thread is interrupted, because one may be reading from the storage engine. */
+    public void stop() {
+        stopped.countDown();
+    }
+
+    public boolean isStopping() {
+        return stopped.getCount() == 0 || frameworkStops.getAsBoolean();
+    }
+
+    /** Throws {@link CancellationException} during a stop, when a failure says nothing about the deployment. */
+    public void requireRunning() {
+        if (isStopping()) {
+            throw new CancellationException("the bundle deploy is stopping");
+        }
+    }
+
+    /** Waits between two looks at a condition, and then calls {@link #requireRunning}. */
+    public void pause() {
+        pause(POLL_MILLIS);
+    }
+
+    public void pause(long millis) {
+        try {
+            var unused = stopped.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            stop();
+        }
+        requireRunning();
+    }
+
+    /** Waits for a result, for at most the given time. */
+    public <T> T await(CompletableFuture<T> result, Duration limit) throws IOException {
+        long end = System.nanoTime() + limit.toNanos();
+        while (true) {
+            requireRunning();
+            try {
+                return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (System.nanoTime() - end > 0) {
+                    throw new IOException("no answer within " + limit.toSeconds() + " s", e);
+                }
+            } catch (ExecutionException e) {
+                Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                throw new IOException(cause.getMessage(), cause);
+            } catch (InterruptedException e) {
+                stop();
+            }
+        }
+    }
+}

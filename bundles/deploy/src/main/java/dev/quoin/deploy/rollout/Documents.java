@@ -1,0 +1,188 @@
+package dev.quoin.deploy.rollout;
+
+import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Deployment;
+import dev.quoin.deploy.format.Json;
+import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.Progress;
+import dev.quoin.deploy.format.SignedDeployment;
+import dev.quoin.deploy.rollout.ClusterAccess.View;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the newest acceptable document in the key and among the peers. Asking the peers keeps a new member from being misled by a
+ * key that was deleted, or overwritten with an old document. One thread calls {@link #update}; any thread may read.
+ */
+public final class Documents {
+    private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
+
+    /** A verified document with its outcome. */
+    public record Known(SignedDeployment signed, Outcome outcome, String failure) {}
+
+    private final StateStore store;
+    private final ClusterAccess cluster;
+    private final Trust trust;
+    private volatile Deployment current;
+    private volatile String digest;
+    /** The value that the key has when it holds the current document. */
+    private volatile String stored;
+
+    private volatile String refused = "";
+    private volatile String obstacle = "";
+    /** The document of the cluster from whose snapshot this one was restored under another name. It is never run. */
+    private volatile @Nullable Known inherited;
+
+    public Documents(StateStore store, ClusterAccess cluster, Trust trust) throws DeployException {
+        this.store = store;
+        this.cluster = cluster;
+        this.trust = trust;
+        SignedDeployment signed = store.get().signed();
+        current = signed.read();
+        digest = signed.digest();
+        stored = current.serial() == 0 ? "" : Json.write(signed);
+    }
+
+    String digest() {
+        return digest;
+    }
+
+    public Deployment current() {
+        return current;
+    }
+
+    /** Returns the document on which the next deployment builds, which the key may hold before this member has accepted it. */
+    public Known latest(View view) throws DeployException {
+        LocalState state = store.get();
+        long serial = state.signed().read().serial();
+        if (refusal(view, serial).isEmpty()) {
+            return new Known(SignedDeployment.parse(view.document()), Outcome.ROLLING, "");
+        }
+        return Objects.requireNonNullElse(
+                serial == 0 ? inherited : null, new Known(state.signed(), state.outcome(), state.failure()));
+    }
+
+    /** Returns what is wrong with the key, or the empty string. */
+    public String keyProblem(View view) {
+        long serial = current.serial();
+        String refusal = isStored(view) ? "" : refusal(view, serial);
+        return refusal.isEmpty()
+                ? ""
+                : "the key " + Deployment.KEY
+                        + (view.document().isEmpty() ? " was deleted" : " is ignored: " + refusal);
+    }
+
+    private String refusal(View view, long serial) {
+        try {
+            trust.admitToRun(SignedDeployment.parse(view.document()), view.cluster(), serial);
+            return "";
+        } catch (DeployException e) {
+            return e.reason();
+        }
+    }
+
+    /** Returns whether the key holds this member's document, or neither exists. */
+    boolean isStored(View view) {
+        return view.document().equals(stored);
+    }
+
+    /** Returns the hash of a peer's document that this member does not accept, or the empty string. */
+    String refused() {
+        return refused;
+    }
+
+    /** Returns why the cluster has a deployment that this member cannot follow, or the empty string. */
+    public String obstacle() {
+        return obstacle;
+    }
+
+    /** Accepts a newer document if there is one, and returns whether it did. */
+    boolean update(View view, List<Peer> others) throws IOException {
+        long before = current.serial();
+        String unacceptable = "";
+        String reason = "";
+        for (Peer peer : others) {
+            Progress theirs = peer.progress();
+            if (theirs.serial() > 0
+                    && theirs.serial() >= current.serial()
+                    && !theirs.digest().equals(digest)) {
+                try {
+                    accept(SignedDeployment.parse(cluster.documentOf(peer)), view, Outcome.ROLLING);
+                } catch (DeployException e) {
+                    unacceptable = theirs.digest();
+                    reason = "it refuses deployment " + theirs.serial() + " of " + peer.name() + ": " + e.reason();
+                }
+            }
+        }
+        if (!isStored(view)) {
+            try {
+                readKey(view, others);
+            } catch (DeployException e) {
+                LOG.debug("ignored the deployment's key: {}", e.reason());
+            }
+        }
+        refused = unacceptable;
+        obstacle = reason.isEmpty() ? restoreAdvice(others) : reason;
+        return current.serial() != before;
+    }
+
+    private void readKey(View view, List<Peer> others) throws DeployException, IOException {
+        SignedDeployment signed = SignedDeployment.parse(view.document());
+        trust.verify(signed);
+        Deployment found = signed.read();
+        // A document that is there before any member has joined came with a snapshot.
+        boolean restored = isNewCluster(others) && inherited == null;
+        // But a new member whose peers do not answer may have been added during the rollout.
+        boolean added = !found.members().contains(view.id())
+                && others.stream()
+                        .anyMatch(peer -> !peer.follows() && found.members().contains(peer.id()));
+        boolean failed = view.rollout().digest().equals(signed.digest())
+                && view.rollout().outcome() == Outcome.FAILED;
+        Outcome recorded = failed ? Outcome.FAILED : Outcome.COMPLETE;
+        if (restored && !found.cluster().equals(view.cluster()) && found.purpose() != Deployment.Purpose.CHECK) {
+            inherited = new Known(signed, recorded, "");
+        }
+        accept(signed, view, restored && !added ? recorded : Outcome.ROLLING);
+    }
+
+    private boolean isNewCluster(List<Peer> others) {
+        return current.serial() == 0
+                && !store.get().joined()
+                && others.stream().noneMatch(peer -> peer.progress().joined());
+    }
+
+    private String restoreAdvice(List<Peer> others) {
+        Known known = inherited;
+        if (known == null || !isNewCluster(others)) {
+            inherited = null;
+            return "";
+        }
+        try {
+            Deployment old = known.signed().read();
+            Content lacked = old.goal(known.outcome());
+            return lacked.equals(Content.EMPTY)
+                    ? ""
+                    : "it was restored from the cluster " + old.cluster() + ", and lacks its deployment " + old.serial()
+                            + " with the bundles "
+                            + lacked.bundles().stream().map(Artifact::label).toList() + "; run 'quoin deploy apply'";
+        } catch (DeployException e) {
+            throw new IllegalStateException("the document was read before", e);
+        }
+    }
+
+    private void accept(SignedDeployment signed, View view, Outcome outcome) throws DeployException, IOException {
+        Deployment next = trust.admitToRun(signed, view.cluster(), current.serial());
+        store.save(store.get().accepting(signed, outcome));
+        stored = Json.write(signed);
+        digest = signed.digest();
+        current = next;
+        LOG.info("accepted deployment {}", next.serial());
+    }
+}

@@ -1,0 +1,256 @@
+package dev.quoin.deploy.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Json;
+import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.Progress;
+import dev.quoin.deploy.format.Setting;
+import dev.quoin.deploy.format.Sha256;
+import dev.quoin.deploy.plan.Change;
+import dev.quoin.deploy.plan.ChangePlanner;
+import dev.quoin.deploy.plan.Inventory;
+import dev.quoin.deploy.plan.Rollout;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** A real {@link Reconciler} on a simulated disk, framework and network. The process can crash after every effect. */
+final class SimulatedMember implements StateStore, ClusterAccess, Installation {
+    static final String SERVER = "dev.quoin.server";
+    static final String ORIGINAL = Sha256.of("the distribution's server");
+
+    static final class Crash extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    final String id;
+    final Set<String> jars = new HashSet<>();
+    final Map<String, Map<String, Setting>> configurations = new TreeMap<>();
+    Inventory inventory =
+            new Inventory(false, Map.of(SERVER, new Inventory.Installed(ORIGINAL, ORIGINAL, true)), "xodus");
+    /** The change that does not work on this member. */
+    Change.Kind failing;
+    /** Whether that change ends the process, in place of reporting its failure. */
+    boolean dies;
+
+    boolean learner;
+    /** Null while the process is down. */
+    Reconciler process;
+
+    long downSince;
+    long restartAt;
+    String gate = "down";
+
+    private final SimulatedCluster cluster;
+    private LocalState state = LocalState.NEW;
+    private boolean ticking;
+
+    SimulatedMember(String id, SimulatedCluster cluster) {
+        this.id = id;
+        this.cluster = cluster;
+        downSince = cluster.now;
+    }
+
+    void tick() {
+        if (ticking || cluster.now < restartAt) {
+            return;
+        }
+        ticking = true;
+        try {
+            if (process == null) {
+                process = new Reconciler(
+                        this, this, this, new Documents(this, this, SimulatedCluster.TRUST), () -> cluster.now, false);
+                process.start();
+            } else {
+                process.tick();
+            }
+        } catch (Crash e) {
+            stop(cluster.random.nextInt(3_000));
+        } catch (IOException e) {
+            assertThat(e).hasMessage("no quorum");
+        } catch (DeployException e) {
+            throw new AssertionError(e);
+        } finally {
+            ticking = false;
+        }
+    }
+
+    void stop(long millis) {
+        process = null;
+        gate = "down";
+        configurations.clear();
+        downSince = cluster.now;
+        restartAt = cluster.now + millis;
+    }
+
+    boolean runs(Content content) {
+        return new ChangePlanner(content, inventory.bundles().keySet())
+                        .outstanding(inventory)
+                        .isEmpty()
+                && configurations.equals(content.configurations());
+    }
+
+    private void effect(Runnable effect) {
+        effect.run();
+        cluster.mayCrash();
+    }
+
+    @Override
+    public LocalState get() {
+        return state;
+    }
+
+    @Override
+    public void save(LocalState next) {
+        effect(() -> {
+            if (next.intent().open() && !state.intent().open()) {
+                cluster.begins(this);
+            }
+            state = next;
+        });
+    }
+
+    @Override
+    public View view() throws IOException {
+        if (2 * cluster.voters().filter(member -> member.process != null).count()
+                <= cluster.voters().count()) {
+            throw new IOException("no quorum");
+        }
+        return new View(
+                cluster.name,
+                id,
+                id,
+                learner,
+                cluster.leader(),
+                cluster.document,
+                0,
+                cluster.rollout,
+                cluster.revision);
+    }
+
+    @Override
+    public List<Peer> others(List<String> expected) {
+        cluster.interleave();
+        return cluster.members.stream()
+                .filter(other -> other != this)
+                .map(SimulatedMember::asPeer)
+                .toList();
+    }
+
+    private Peer asPeer() {
+        Peer.Contact absent = cluster.now - downSince < 60_000 ? Peer.Contact.SUSPECT : Peer.Contact.DOWN;
+        return new Peer(
+                id,
+                id,
+                learner,
+                process == null ? absent : Peer.Contact.FOLLOWS,
+                process == null ? Progress.NONE : process.progress());
+    }
+
+    @Override
+    public String documentOf(Peer peer) {
+        return Json.write(cluster.members.stream()
+                .filter(member -> member.id.equals(peer.id()))
+                .findFirst()
+                .orElseThrow()
+                .state
+                .signed());
+    }
+
+    @Override
+    public boolean replace(View view, Rollout rollout) {
+        if (learner || cluster.outOfSpace) {
+            return true;
+        }
+        cluster.interleave();
+        if (view.rolloutRevision() != cluster.revision) {
+            return false;
+        }
+        effect(() -> cluster.write(rollout));
+        return true;
+    }
+
+    @Override
+    public void fetch(List<Artifact> wanted, Consumer<String> progress) throws DeployException {
+        for (Artifact jar : wanted) {
+            if (cluster.members.stream()
+                    .noneMatch(member -> member.process != null && member.jars.contains(jar.sha256()))) {
+                throw new DeployException("lacks " + jar.name());
+            }
+            jars.add(jar.sha256());
+        }
+    }
+
+    @Override
+    public Inventory inventory() {
+        return inventory;
+    }
+
+    @Override
+    public String problem(Inventory planned) {
+        return "";
+    }
+
+    @Override
+    public Artifact preserve(String bundle) {
+        String hash = inventory.bundles().get(bundle).sha256();
+        jars.add(hash);
+        return new Artifact(bundle, "0", hash, 1, List.of());
+    }
+
+    @Override
+    public void apply(Change change, boolean repeated, Consumer<String> progress) throws DeployException {
+        assertThat(change.jars()).allMatch(jar -> jars.contains(jar.sha256()));
+        if (change.kind() == failing && state.outcome() != Outcome.FAILED) {
+            if (dies) {
+                throw new Crash();
+            }
+            throw new DeployException("it does not work here");
+        }
+        effect(() -> inventory = inventory.after(change));
+    }
+
+    @Override
+    public List<String> unconfigured(Content content) {
+        return content.configurations().keySet().stream()
+                .filter(pid -> !content.configurations().get(pid).equals(configurations.get(pid)))
+                .toList();
+    }
+
+    @Override
+    public void configure(Content content) {
+        effect(() -> configurations.putAll(content.configurations()));
+    }
+
+    @Override
+    public void pruneConfigurations(Content content) {
+        effect(() -> configurations.keySet().retainAll(content.configurations().keySet()));
+    }
+
+    @Override
+    public List<String> broken() {
+        return List.of();
+    }
+
+    @Override
+    public void verify(Content content, List<String> excused) {
+        assertThat(runs(content)).isTrue();
+    }
+
+    @Override
+    public void gate(String reason, List<String> requiredFilters) {
+        assertThat(inventory.bundles().keySet().containsAll(requiredFilters))
+                .as("requests would wait for %s", requiredFilters)
+                .isTrue();
+        gate = reason;
+    }
+}

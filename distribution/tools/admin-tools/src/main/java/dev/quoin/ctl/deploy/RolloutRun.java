@@ -1,0 +1,305 @@
+package dev.quoin.ctl.deploy;
+
+import dev.quoin.ctl.Commands;
+import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.Check;
+import dev.quoin.deploy.format.ClusterReport;
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.DeployMethods;
+import dev.quoin.deploy.format.Deployment;
+import dev.quoin.deploy.format.Inspection;
+import dev.quoin.deploy.format.Json;
+import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.Progress;
+import dev.quoin.deploy.format.SignedDeployment;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One run of {@code apply} or {@code rollback}: it signs a document, has every member check it, publishes it and follows the rollout. */
+final class RolloutRun {
+    private final DeployClient client;
+    private final RolloutOptions options;
+    private final PrivateKey key;
+    private final PrintWriter out;
+    private final Map<String, String> shown = new HashMap<>();
+    private long lastProgress = System.nanoTime();
+
+    RolloutRun(DeployClient client, RolloutOptions options, PrivateKey key, PrintWriter out) {
+        this.client = client;
+        this.options = options;
+        this.key = key;
+        this.out = out;
+    }
+
+    void apply(DeploymentFile file) throws DeployException, IOException, InterruptedException {
+        ClusterReport report = client.status(true);
+        if (!file.cluster().isEmpty() && !file.cluster().equals(report.cluster())) {
+            throw new DeployException("the file is for the cluster " + file.cluster() + ", but the endpoints belong to "
+                    + report.cluster());
+        }
+        Deployment current = report.signed().read();
+        Content inForce = current.goal(report.outcome());
+        Content content = file.content()
+                .withBundles(file.content().bundles().stream()
+                        .map(bundle -> bundle.replacing(originals(bundle, inForce, report)))
+                        .toList());
+        boolean same = content.equals(inForce)
+                && current.cluster().equals(report.cluster())
+                && SignedDeployment.sign(report.signed().document(), key).equals(report.signed());
+        if (same && report.outcome() == Outcome.ROLLING && !options.dryRun) {
+            say("Deployment " + current.serial() + " is this file, and is being rolled out.");
+            follow(report.signed());
+            return;
+        }
+        report.requireNoRollout();
+        requireAllMembers(report);
+        if (same && new StatusText(report).isConverged()) {
+            say("Nothing to change: the members run this file.");
+            return;
+        }
+        roll(report, next(report, Deployment.Purpose.APPLY, content, inForce), file.jars());
+    }
+
+    /** A jar that is deployed already stays tied to the same originals, so that it remains set aside after an upgrade. */
+    private static List<String> originals(Artifact bundle, Content inForce, ClusterReport report) {
+        return inForce.bundles().stream()
+                .filter(deployed -> deployed.sha256().equals(bundle.sha256()))
+                .map(Artifact::replaces)
+                .findFirst()
+                .orElseGet(() -> report.inspections().values().stream()
+                        .flatMap(inspection ->
+                                Stream.ofNullable(inspection.originals().get(bundle.name())))
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    void rollback() throws DeployException, IOException, InterruptedException {
+        ClusterReport report = client.status(true);
+        Deployment current = report.signed().read();
+        if (current.serial() == 0 || !current.cluster().equals(report.cluster())) {
+            throw new DeployException("the cluster has no deployment of its own to roll back");
+        } else if (report.outcome() == Outcome.FAILED) {
+            throw new DeployException("deployment " + current.serial()
+                    + " failed, so the members roll it back by themselves; to go further back, apply an earlier file");
+        } else if (report.outcome() == Outcome.ROLLING
+                && current.purpose() == Deployment.Purpose.ROLLBACK
+                && !options.dryRun) {
+            say("Deployment " + current.serial() + " is a rollback, and is being rolled out.");
+            follow(report.signed());
+            return;
+        }
+        requireAllMembers(report);
+        Content earlier = current.previous();
+        if (earlier.engine().isEmpty()
+                && !current.content().engine().isEmpty()
+                && !current.content().engine().equals(current.previousEngine())) {
+            earlier = earlier.withEngine(current.previousEngine());
+        }
+        if (earlier.equals(current.content()) && report.outcome() == Outcome.COMPLETE) {
+            throw new DeployException("deployment " + current.serial()
+                    + " repeats the one before it; to go further back, apply an earlier file");
+        }
+        roll(
+                report,
+                next(
+                        report,
+                        Deployment.Purpose.ROLLBACK,
+                        earlier,
+                        report.outcome() == Outcome.ROLLING ? current.previous() : current.content()),
+                Map.of());
+    }
+
+    private static Deployment next(ClusterReport report, Deployment.Purpose purpose, Content content, Content previous)
+            throws DeployException {
+        content.validate();
+        List<String> engines = report.inspections().values().stream()
+                .map(Inspection::engine)
+                .distinct()
+                .toList();
+        List<String> members =
+                report.members().stream().filter(Peer::follows).map(Peer::id).toList();
+        if (!report.inspections().keySet().containsAll(members) || engines.contains("")) {
+            throw new DeployException("a member cannot tell what it runs; see 'quoin deploy status', and try again");
+        }
+        return new Deployment(
+                Deployment.FORMAT,
+                purpose,
+                report.cluster(),
+                report.signed().read().serial() + 1,
+                content,
+                previous,
+                engines.size() == 1 ? engines.get(0) : "",
+                members);
+    }
+
+    private void requireAllMembers(ClusterReport report) throws DeployException {
+        List<String> absent = report.members().stream()
+                .filter(member -> !member.follows())
+                .map(member -> member.name() + " " + StatusText.state(member))
+                .toList();
+        if (!absent.isEmpty() && !options.allowPartial) {
+            throw new DeployException(
+                    String.join("; ", absent) + ". Nothing was changed; --allow-partial deploys to the other members");
+        }
+        absent.forEach(line -> say("Warning: " + line + ", and is left out."));
+    }
+
+    private void roll(ClusterReport report, Deployment deployment, Map<String, Path> jars)
+            throws DeployException, IOException, InterruptedException {
+        SignedDeployment trial = SignedDeployment.sign(Json.write(deployment.forCheck()), key);
+        List<String> missing = client.offer(trial);
+        for (Artifact bundle : deployment.content().bundles()) {
+            Path jar = jars.get(bundle.sha256());
+            if (jar != null && missing.contains(bundle.sha256())) {
+                client.upload(
+                        bundle,
+                        jar,
+                        bytes -> show("Uploading " + bundle.label(), 10 * (10 * bytes / bundle.size()) + " %"));
+            }
+        }
+        check(report, trial);
+        if (report.members().stream().filter(member -> !member.learner()).count() < 3) {
+            say("With fewer than three voting members, requests wait while an update restarts a member.");
+        }
+        if (options.dryRun) {
+            say("Dry run: nothing was changed.");
+            return;
+        }
+        SignedDeployment signed = SignedDeployment.sign(Json.write(deployment), key);
+        client.retryFor(options.timeout);
+        client.publish(signed);
+        say("Rolling out deployment " + deployment.serial() + ". It continues if you interrupt this command.");
+        follow(signed);
+    }
+
+    private void check(ClusterReport report, SignedDeployment trial) throws DeployException, InterruptedException {
+        DeployMethods.CheckQuery query =
+                new DeployMethods.CheckQuery(UUID.randomUUID().toString(), trial);
+        say("Checking deployment " + trial.read().serial() + " on the members of the cluster " + report.cluster()
+                + ".");
+        Map<String, Check> checks = client.check(query);
+        while (checks.values().stream().anyMatch(check -> check.state() == Check.State.RUNNING)) {
+            for (Peer member : report.members()) {
+                Check check = checks.get(member.id());
+                if (check != null && check.state() == Check.State.RUNNING) {
+                    show(member.name(), String.join("; ", check.lines()));
+                }
+            }
+            pause("nothing was changed");
+            checks = client.check(query);
+        }
+        Map<Check, List<String>> names = new LinkedHashMap<>();
+        for (Peer member : report.members()) {
+            Optional.ofNullable(checks.get(member.id()))
+                    .ifPresent(check -> names.computeIfAbsent(check, same -> new ArrayList<>())
+                            .add(member.name()));
+        }
+        List<String> refusals = new ArrayList<>();
+        names.forEach((check, members) -> {
+            if (check.state() == Check.State.REFUSED) {
+                refusals.add(String.join(", ", members) + ": " + String.join("; ", check.lines()));
+            } else {
+                say((check.lines().isEmpty() ? "No changes on " : "Changes on ")
+                        + String.join(", ", members)
+                        + (check.lines().isEmpty() ? "." : ":"));
+                check.lines().forEach(line -> say("  " + line));
+            }
+        });
+        if (!refusals.isEmpty()) {
+            throw new DeployException("the check failed, and nothing was changed:\n  " + String.join("\n  ", refusals));
+        }
+    }
+
+    private void follow(SignedDeployment signed) throws DeployException, InterruptedException {
+        client.retryFor(options.timeout);
+        long serial = signed.read().serial();
+        while (true) {
+            ClusterReport report = client.status(false);
+            if (report.signed().equals(signed)) {
+                for (Peer member : report.members()) {
+                    boolean informed = member.progress().serial() == serial
+                            || !member.progress().refused().isEmpty();
+                    if (!member.follows() || informed) {
+                        show(member.name(), StatusText.state(member));
+                    }
+                }
+                if (hasEnded(report, serial)) {
+                    return;
+                }
+            } else if (report.signed().read().serial() >= serial) {
+                throw new DeployException(
+                        "another deployment has replaced deployment " + serial + "; see 'quoin deploy status'");
+            }
+            pause("the rollout continues, and 'quoin deploy status' shows it");
+        }
+    }
+
+    /** Returns true if the members run the deployment, and throws if the rollout has ended otherwise. */
+    private boolean hasEnded(ClusterReport report, long serial) throws DeployException {
+        StatusText status = new StatusText(report);
+        List<Peer> behind = report.members().stream()
+                .filter(member -> !status.isSettled(member) && (member.follows() || !options.allowPartial))
+                .toList();
+        if (report.outcome() == Outcome.FAILED) {
+            show("Rolling back", report.failure());
+        }
+        if (report.outcome() == Outcome.ROLLING || behind.stream().anyMatch(RolloutRun::mayCatchUp)) {
+            return false;
+        }
+        String rest = behind.stream()
+                .map(member -> "\n  " + member.name() + ": " + StatusText.state(member))
+                .collect(Collectors.joining());
+        if (report.outcome() == Outcome.FAILED) {
+            throw new DeployException("deployment " + serial + " failed on " + report.failure() + "\nIt was rolled back"
+                    + (rest.isEmpty() ? "." : ", except on:" + rest));
+        } else if (!behind.isEmpty()) {
+            throw new DeployException(
+                    "deployment " + serial + " is in force, but these members are not known to run it:" + rest);
+        }
+        say("Deployment " + serial + " runs on "
+                + report.members().stream().filter(status::isSettled).count() + " of "
+                + report.members().size() + " members.");
+        return true;
+    }
+
+    private static boolean mayCatchUp(Peer member) {
+        return member.contact() == Peer.Contact.SUSPECT
+                || (member.follows()
+                        && member.progress().phase() != Progress.Phase.BLOCKED
+                        && member.progress().refused().isEmpty());
+    }
+
+    private void pause(String consequence) throws DeployException, InterruptedException {
+        if (System.nanoTime() - lastProgress > options.timeout.toNanos()) {
+            throw new DeployException("no progress for " + options.timeout.toSeconds() + " s; " + consequence);
+        }
+        DeployClient.pause();
+    }
+
+    /** Prints a subject's state if it has changed. */
+    private void show(String subject, String state) {
+        if (!state.equals(shown.put(subject, state))) {
+            say(subject + ": " + state);
+        }
+    }
+
+    private void say(String line) {
+        lastProgress = System.nanoTime();
+        out.println(Commands.printable(line));
+        out.flush();
+    }
+}

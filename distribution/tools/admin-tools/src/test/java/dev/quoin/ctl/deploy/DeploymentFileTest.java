@@ -1,0 +1,110 @@
+package dev.quoin.ctl.deploy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Setting;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DeploymentFileTest {
+    private static final String TEXT = """
+            # The cluster's plugins
+            bundles:
+              - a filter.jar
+            configurations:
+              com.example.filter:
+                version: 1.10
+                prefixes: [/ä/, /b/]
+                password: {env: PASSWORD}
+            required-filters: [com.example.filter]
+            engine: mvstore
+            """;
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void writeJar() throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Bundle-SymbolicName", "com.example.filter;singleton:=true");
+        new JarOutputStream(Files.newOutputStream(directory.resolve("a filter.jar")), manifest).close();
+    }
+
+    private Content parse(byte[] bytes) throws DeployException {
+        return DeploymentFile.parse(bytes, directory.resolve("cluster.yaml")).content();
+    }
+
+    private void refuses(String text, String message) {
+        assertThatThrownBy(() -> parse(text.getBytes(UTF_8)))
+                .isInstanceOf(DeployException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void readsTheFileAsPeopleSaveIt() throws DeployException {
+        Content content = parse(TEXT.getBytes(UTF_8));
+        assertThat(content.bundleNames()).containsExactly("com.example.filter").isEqualTo(content.requiredFilters());
+        assertThat(content.engine()).isEqualTo("mvstore");
+        assertThat(content.configurations().get("com.example.filter"))
+                .isEqualTo(Map.of(
+                        "version", new Setting(Setting.Kind.TEXT, List.of("1.10")),
+                        "prefixes", new Setting(Setting.Kind.LIST, List.of("/ä/", "/b/")),
+                        "password", new Setting(Setting.Kind.ENV, List.of("PASSWORD"))));
+        for (String variant : List.of(
+                "\uFEFF" + TEXT,
+                TEXT.replace("\n", "\r\n"),
+                TEXT.strip(),
+                TEXT.replace("  ", "\t"),
+                TEXT.replace("  ", "\u00a0\u00a0"),
+                TEXT.replace("\n", "\u00a0\n"),
+                TEXT.replace("a filter", ".\\a filter"))) {
+            assertThat(parse(variant.getBytes(UTF_8))).as(variant).isEqualTo(content);
+        }
+        assertThat(parse(TEXT.getBytes(StandardCharsets.UTF_16))).isEqualTo(content);
+        assertThatThrownBy(() -> parse(TEXT.getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageContaining("line 7: the text is not UTF-8");
+    }
+
+    @Test
+    void saysWhatIsWrong() throws IOException {
+        refuses("# nothing\n", "to remove everything, write 'bundles: []'");
+        refuses("\nengin: memory", "line 2: unknown field \"engin\"");
+        refuses("engine: a\nengine: b", "appears twice");
+        refuses("bundles: [", "invalid YAML");
+        refuses("bundles: [none.jar]", "none.jar does not exist");
+        refuses("bundles: [{jar: a filter.jar, sha256: abc}]", "has changed");
+        refuses("bundles: [a filter.jar, a filter.jar]", "two of the jars");
+        refuses("configurations: {dev.quoin.member: {name: x}}", "flags");
+        refuses("configurations: {a: {b: {file: x, env: y}}}", "either 'file' or 'env'");
+        refuses("configurations: {a: {b: " + "x".repeat(100_000) + "}}", "96 KiB");
+        try (RandomAccessFile large =
+                new RandomAccessFile(directory.resolve("large.jar").toFile(), "rw")) {
+            large.setLength(Artifact.BYTES_MAX + 1);
+        }
+        refuses("bundles: [large.jar]", "the limit for a jar is 512 MiB");
+    }
+
+    @Seeded(count = 200)
+    void aDamagedFileIsReadOrRefused(long seed) {
+        Fuzz.accepts(Fuzz.mutate(new Random(seed), TEXT.getBytes(UTF_8)), DeployException.class, this::parse);
+    }
+}
