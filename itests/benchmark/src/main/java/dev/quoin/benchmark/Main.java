@@ -30,6 +30,7 @@ public final class Main {
                 case "--large" -> new LargeRows(pair).largeValues();
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--swaps" -> new SwapRows(pair).run();
+                case "--rollout" -> new RolloutRows(pair).run();
                 case "--limits" -> new LimitRows(pair).run();
                 case "--starts" -> new StartRows(pair).run();
                 case "--cluster" -> new ClusterRows(pair).run();

@@ -44,6 +44,7 @@ final class Options {
                         "--large",
                         "--limits",
                         "--swaps",
+                        "--rollout",
                         "--million" -> options.groups.add(arg);
                 case "--load-tool" -> {
                     options.groups.add("--load-tool");
@@ -111,6 +112,7 @@ final class Options {
               --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
               --swaps           updates of the leader's bundles beside restarts of etcd's leader, and switches of its storage engine
                                 beside defragmentations
+              --rollout         quoin deploy of the bundle server to three members, beside a rolling restart of etcd
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
               --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
 

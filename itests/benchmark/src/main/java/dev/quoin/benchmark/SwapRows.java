@@ -23,7 +23,7 @@ final class SwapRows {
     private final Options options;
 
     @FunctionalInterface
-    private interface Change {
+    interface Change {
         void to(ServerProcess leader) throws IOException;
     }
 
@@ -35,8 +35,8 @@ final class SwapRows {
     void run() throws IOException, InterruptedException {
         try (ClusterProcesses etcd = ClusterProcesses.start(pair.etcd(), options.serverCpus, false);
                 ClusterProcesses quoin = ClusterProcesses.start(pair.quoin(), options.serverCpus, false)) {
-            fill(etcd);
-            fill(quoin);
+            fill(etcd, options);
+            fill(quoin, options);
             for (String bundle : BUNDLES) {
                 pair.inTurn(
                         options.rounds,
@@ -56,18 +56,18 @@ final class SwapRows {
         }
     }
 
-    private void fill(ClusterProcesses cluster) throws IOException, InterruptedException {
+    static void fill(ClusterProcesses cluster, Options options) throws IOException, InterruptedException {
         try (Connections to = new Connections(cluster.members(), options.width(30))) {
             Requests keys = new Requests(Requests.KEYS);
             cluster.run(new Load(to.channels(), options.width(300), keys.sequentialPuts()), options.scaled(KEYS));
         }
     }
 
-    private static List<String> names(String change) {
+    static List<String> names(String change) {
         return List.of("seconds of " + change, "ms without a write during " + change);
     }
 
-    private static double[] measure(ClusterProcesses cluster, Change change) throws IOException {
+    static double[] measure(ClusterProcesses cluster, Change change) throws IOException {
         ServerProcess leader = cluster.leader();
         double[] figures = new double[2];
         try (WritePause pause = new WritePause(cluster)) {
@@ -81,7 +81,7 @@ final class SwapRows {
         return figures;
     }
 
-    private static void restart(ServerProcess member) throws IOException {
+    static void restart(ServerProcess member) throws IOException {
         member.server().stop();
         member.launch();
         member.awaitReady();
@@ -95,12 +95,15 @@ final class SwapRows {
 
     /** Replaces a bundle by the distribution's own jar. */
     private static void update(ServerProcess member, String bundle) throws IOException {
+        member.server().quoin("bundle", "update", bundle, jarOf(bundle).toString());
+    }
+
+    static Path jarOf(String bundle) throws IOException {
         try (Stream<Path> files = Files.walk(Distribution.HOME.resolve("system/dev/quoin/" + bundle))) {
-            Path jar = files.filter(Files::isRegularFile)
+            return files.filter(Files::isRegularFile)
                     .filter(file -> file.toString().endsWith(".jar"))
                     .findFirst()
                     .orElseThrow();
-            member.server().quoin("bundle", "update", bundle, jar.toString());
         }
     }
 }

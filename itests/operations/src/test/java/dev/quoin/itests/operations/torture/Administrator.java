@@ -166,6 +166,18 @@ final class Administrator {
         return next;
     }
 
+    /** Removes a member, and adds a new one at its peer URL. */
+    void replaceMember(long id, String peerUrl) {
+        change(
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(id).build(),
+                "not found");
+        change(
+                ClusterGrpc.getMemberAddMethod(),
+                MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build(),
+                "exist");
+    }
+
     private static Optional<Member> learner(Session session) throws Retry, InterruptedException {
         return session
                 .call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())

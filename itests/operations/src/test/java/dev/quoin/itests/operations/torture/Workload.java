@@ -40,7 +40,8 @@ final class Workload implements AutoCloseable {
         this.findings = findings;
     }
 
-    void start(long seed) {
+    /** Starts the clients that write, read, watch, and hold leases and locks. */
+    void startStoreClients(long seed) {
         Random seeds = new Random(seed);
         for (Protocol protocol : Protocol.values()) {
             KeySpace keys = protocol == Protocol.V2 ? v2 : v3;
@@ -58,6 +59,10 @@ final class Workload implements AutoCloseable {
                 start(new Observer(store + " revision", node, highest -> store.localRevision()));
             }
         }
+    }
+
+    void start(long seed) {
+        startStoreClients(seed);
         for (Node node : nodes) {
             Session root = connections.session(node, "root");
             Session reader = connections.session(node, Administrator.READER);
@@ -93,7 +98,7 @@ final class Workload implements AutoCloseable {
         }
     }
 
-    private void start(Client client) {
+    void start(Client client) {
         Thread thread = new Thread(() -> client.run(findings), client.name());
         thread.setDaemon(true);
         threads.put(client, thread);

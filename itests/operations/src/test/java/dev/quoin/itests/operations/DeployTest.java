@@ -1,0 +1,178 @@
+package dev.quoin.itests.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code quoin deploy} on small and mixed clusters. {@code DeployTortureTest} has three members under load. */
+@Tag("long")
+final class DeployTest {
+    private static final String KEY = "_quoin/deploy/deployment";
+
+    @TempDir
+    Path directory;
+
+    private Deployer deployer;
+    private Path rule;
+    private String file;
+
+    @BeforeEach
+    void writeFiles() throws IOException {
+        deployer = new Deployer(directory.resolve("operator"));
+        rule = deployer.rule(1, "none");
+        file = deployer.file("", rule);
+    }
+
+    private Server alone(String data) {
+        Server member = deployer.trustedBy(Members.alone(directory.resolve(data)));
+        deployer.use("--endpoints=" + member.endpoint());
+        return member;
+    }
+
+    private static void requireFiltered(Server member) {
+        try (Client client = new Client(member)) {
+            assertThatThrownBy(() -> client.put("forbidden/a", "v")).hasMessageContaining(GuardBundle.REFUSAL);
+            client.put("allowed", "v");
+        }
+    }
+
+    @Test
+    void refusesWhatIsWrongRepairsDifferencesAndRotatesKeys() throws IOException {
+        try (Server member = alone("data").startReady();
+                Client client = new Client(member)) {
+            Deployer other = new Deployer(directory.resolve("other"));
+            assertThat(deployer.fails("apply", file, other.signingKey())).contains("not signed by a key");
+            assertThat(deployer.fails("apply", deployer.text("cluster: staging")))
+                    .contains("is for the cluster staging");
+            assertThat(deployer.fails("apply", deployer.file("nosuch", rule))).contains("no storage engine nosuch");
+            assertThat(deployer.fails("apply", deployer.file(""))).contains("is not among the member's bundles");
+            assertThat(deployer.fails("apply", deployer.file("", rule, ThirdParty.engine(directory, "1.0.0"))))
+                    .contains("com.example.codec");
+            assertThat(deployer.fails("apply", deployer.text("configurations: {a: {b: {env: UNSET_SECRET}}}")))
+                    .contains("UNSET_SECRET");
+            assertThat(deployer.fails("rollback")).contains("no deployment");
+            assertThat(deployer.succeeds("apply", file, "--dry-run")).contains("install com.example.rule 1.0.0");
+            assertThat(client.revision()).isEqualTo(1);
+
+            deployer.succeeds("apply", file);
+            requireFiltered(member);
+            assertThat(deployer.succeeds("apply", file)).contains("Nothing to change");
+            String first = member.print("get", KEY, "--print-value-only").strip();
+
+            member.quoin("bundle", "stop", Deployer.RULE);
+            assertThat(deployer.fails("status", "--check")).contains("changed locally", "start com.example.rule");
+            deployer.succeeds("apply", file);
+            client.put(KEY, first);
+            assertThat(deployer.fails("status", "--check")).contains("deployment 1 is not newer");
+            member.print("del", "--prefix", "_quoin/");
+            member.restart();
+            requireFiltered(member);
+            assertThat(deployer.succeeds("status")).contains("was deleted");
+
+            Files.copy(other.publicKey(), deployer.publicKey(), StandardCopyOption.REPLACE_EXISTING);
+            assertThat(deployer.fails("apply", file)).contains("not signed by a key");
+            deployer.use(other.signingKey());
+            deployer.succeeds("apply", deployer.text("bundles: []"));
+            client.put("forbidden/a", "v");
+            deployer.succeeds("rollback");
+            requireFiltered(member);
+
+            member.post(
+                    "/v3/maintenance/alarm",
+                    "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\",\"memberID\":\""
+                            + Long.toUnsignedString(client.status().getHeader().getMemberId()) + "\"}");
+            assertThat(deployer.fails("rollback")).contains("NOSPACE");
+        }
+    }
+
+    @Test
+    void updatesTheBundlesThatCarryOutTheRolloutAndBringsAnEngine() throws IOException {
+        try (Server member = alone("data").startReady()) {
+            deployer.succeeds("apply", file);
+            Path broken = Repacked.without(".*/DeployComponent.class", "deploy", "8.0.0", directory);
+            assertThat(deployer.fails("apply", deployer.file("", rule, broken)))
+                    .contains("DeployComponent", "It was rolled back.");
+
+            List<Path> jars = new ArrayList<>(List.of(
+                    deployer.rule(2, "none"),
+                    ThirdParty.engine(directory, "1.0.0"),
+                    ThirdParty.codec(directory, "1.0.0")));
+            for (String bundle : List.of("api", "deploy", "operations", "endpoint")) {
+                jars.add(Repacked.version(bundle, "9.0.0", directory));
+            }
+            deployer.succeeds("apply", deployer.file("text", jars.toArray(Path[]::new)));
+            assertThat(member.quoin("bundles").lines().filter(line -> line.contains("9.0.0")))
+                    .hasSize(4);
+            requireFiltered(member);
+
+            deployer.succeeds("rollback");
+            assertThat(member.quoin("bundles")).doesNotContain("9.0.0", "com.example.engine");
+            assertThat(deployer.succeeds("status", "--check")).contains("xodus", "com.example.rule 1.0.0");
+            requireFiltered(member);
+        }
+    }
+
+    @Test
+    void aLearnerBesideEtcdConvergesAndARestoredMemberWaitsForItsJars() throws IOException {
+        SystemEtcd.assumeInstalled();
+        Path snapshot = directory.resolve("snapshot.db");
+        try (Cluster cluster = Cluster.of(directory, List.of(Server.Kind.ETCD, Server.Kind.QUOIN), member -> {
+                    member.at(Release.INSTALLED).flags("--strict-reconfig-check=false");
+                    if (member.kind() == Server.Kind.QUOIN) {
+                        deployer.trustedBy(member);
+                    }
+                })
+                .start()) {
+            deployer.use("--endpoints=" + cluster.endpoints());
+            assertThat(deployer.fails("apply", file)).contains("m1 does not follow deployments", "--allow-partial");
+            assertThat(deployer.succeeds("apply", file, "--allow-partial")).contains("runs on 1 of 2 members");
+            Server learner = cluster.announceLearner(Server.Kind.QUOIN, cluster.member(0));
+            cluster.startAnnounced(learner);
+            learner.awaitLine("this member runs deployment 1");
+            cluster.promote(learner, cluster.member(0));
+            cluster.awaitServing(learner);
+            requireFiltered(learner);
+            cluster.member(0).print("snapshot", "save", snapshot.toString());
+        }
+        try (Server member = alone("restored")) {
+            assertThat(Etcdutl.run(
+                                    "snapshot",
+                                    "restore",
+                                    snapshot.toString(),
+                                    "--data-dir=" + member.data(),
+                                    "--name=m",
+                                    "--initial-cluster=m=" + member.peerUrl(),
+                                    "--initial-advertise-peer-urls=" + member.peerUrl())
+                            .status())
+                    .isZero();
+            member.launch("--deploy-optional").awaitReady();
+            Cluster.put(member, "forbidden/a", "v");
+            member.stop();
+
+            member.launch().awaitAnswer("/readyz", "com.example.rule 1.0.0");
+            assertThat(Http.succeeds(member.endpoint() + "/health")).isFalse();
+            assertThat(member.etcdctl("put", "allowed", "v", "--command-timeout=1s")
+                            .status())
+                    .isNotZero();
+            deployer.succeeds("apply", file);
+            requireFiltered(member);
+        }
+    }
+}
