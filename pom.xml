@@ -644,7 +644,8 @@ Import-Package: !org.jspecify.annotations,*
 floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
 -consumer-policy: $<range;[$<floor>,+)>
 -provider-policy: $<range;[$<floor>,=+)>
--includeresource.license: META-INF/LICENSE=${maven.multiModuleProjectDirectory}/LICENSE
+# bnd expands this itself: it would take the backslashes of a Windows path for escapes.
+-includeresource.license: META-INF/LICENSE=$<maven.multiModuleProjectDirectory>/LICENSE
 -noextraheaders: true
 -noimportjava: true
 -reproducible: true
