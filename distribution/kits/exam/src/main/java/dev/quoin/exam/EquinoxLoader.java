@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
+import java.util.jar.JarFile;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.launch.FrameworkFactory;
 
@@ -30,6 +32,9 @@ final class EquinoxLoader extends URLClassLoader {
                     .resolve("org.eclipse.osgi.jar")
                     .toUri()
                     .toURL());
+            // Equinox reads jar: URLs, for which the JDK caches the open jar. After this call, close() closes that too.
+            IOUtils.close(instance.getResourceAsStream(JarFile.MANIFEST_NAME));
+            Carried.closeBeforeDeleting("equinox", instance);
         }
         return instance.loadClass("org.eclipse.osgi.launch.EquinoxFactory")
                 .asSubclass(FrameworkFactory.class)

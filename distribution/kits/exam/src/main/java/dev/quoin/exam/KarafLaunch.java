@@ -10,12 +10,14 @@ import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.features;
 import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.karafDistributionConfiguration;
 import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.keepRuntimeFolder;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.ops4j.pax.exam.ExamSystem;
 import org.ops4j.pax.exam.Option;
@@ -47,6 +49,9 @@ final class KarafLaunch implements Launch {
     private final Path directory;
     private final Path data;
     private final boolean ownKaraf;
+
+    /** The ID of Karaf's process, once it has started in {@link #directory}. Windows shows no {@link #marker}. */
+    private String pid = "";
 
     /** @param ownKaraf whether the test's options name a Karaf distribution */
     KarafLaunch(QuoinOption quoin, Path directory, Path data, boolean ownKaraf) {
@@ -136,6 +141,13 @@ final class KarafLaunch implements Launch {
 
     @Override
     public void started(TestContainer container) throws IOException {
+        for (File home :
+                Objects.requireNonNullElse(directory.resolve("karaf").toFile().listFiles(), new File[0])) {
+            Path file = home.toPath().resolve("karaf.pid");
+            if (Files.exists(file)) {
+                pid = Files.readString(file).strip();
+            }
+        }
         for (Path location : quoin.ownBundles()) {
             try (InputStream in = OwnBundle.open(location)) {
                 container.install(location.toUri().toString(), in);
@@ -148,7 +160,8 @@ final class KarafLaunch implements Launch {
     public void stopped() {
         ProcessHandle.current()
                 .descendants()
-                .filter(process -> process.info().commandLine().orElse("").contains(marker()))
+                .filter(process -> pid.equals(Long.toString(process.pid()))
+                        || process.info().commandLine().orElse("").contains(marker()))
                 .forEach(process -> {
                     process.destroy();
                     process.onExit()

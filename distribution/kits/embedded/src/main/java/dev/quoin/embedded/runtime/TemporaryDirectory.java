@@ -110,15 +110,21 @@ public final class TemporaryDirectory implements AutoCloseable {
         return content(root);
     }
 
-    /** Deletes the lock file last, so that a later JVM deletes what this one could not. */
+    /**
+     * Deletes the lock file last, so that a later JVM deletes what this one could not. That is only worth a warning: on
+     * Windows, any program that has a file open prevents its deletion.
+     */
     @Override
     public void close() {
-        try (lock) {
-            delete(path());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        try {
+            try (lock) {
+                delete(path());
+            }
+            delete(root);
+        } catch (IOException | UncheckedIOException e) {
+            System.getLogger(TemporaryDirectory.class.getName())
+                    .log(System.Logger.Level.WARNING, "cannot delete the temporary directory " + root + ": " + e);
         }
-        delete(root);
     }
 
     /** Deletes a file or a directory with all that is in it; what others delete at the same time is fine. */
