@@ -11,7 +11,7 @@ on:
 permissions:
   contents: read
 
-# All jobs run in Debian 12, whose etcd 3.4.23 and Chromium the tests use.
+# The Linux jobs run in Debian 12, whose etcd 3.4.23 and Chromium the tests use.
 jobs:
   verify:
     name: Java ${{ matrix.java }}
@@ -36,6 +36,38 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
       - run: .ci/run
+
+  kits:
+    name: Kits on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    defaults:
+      run:
+        # Both systems have it, and on Windows it starts mvn.cmd, as a user does.
+        shell: pwsh
+    env:
+      MAVEN_ARGS: -B -ntp
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: mvn install
+      - name: The client, the JUnit kit, an embedded member and the .cmd scripts
+        run: |
+          $version = ([xml](Get-Content pom.xml)).project.version
+          mvn -f itests/hosts/projects/portable/pom.xml test "-Dquoin.version=$version" "-Dquoin.home=$PWD/distribution/target/quoin"
+      - name: The Pax Exam kit in Felix
+        run: mvn -f distribution/examples/pax-exam/pom.xml test "-Dquoin.container=felix"
+      - name: The Pax Exam kit in Equinox
+        run: mvn -f distribution/examples/pax-exam/pom.xml test "-Dquoin.container=equinox"
+      - name: The Pax Exam kit in Karaf
+        run: mvn -f distribution/examples/pax-exam/pom.xml test "-Dquoin.container=karaf"
 
   weekly:
     name: ${{ matrix.name }}

@@ -79,6 +79,7 @@
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
             <quoin.version>${project.version}</quoin.version>
+            <karaf.version>${karaf.version}</karaf.version>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
           </systemPropertyVariables>
         </configuration>
