@@ -10,7 +10,8 @@ import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -34,11 +35,10 @@ public final class NettyConnector implements Connector<ManagedChannel> {
     private final EventLoopGroup loop;
 
     /** Names are looked up on {@code blocking}, and the listeners of calls run on {@code callbacks}. */
-    @SuppressWarnings("deprecation") // its successor is missing in Netty 4.1, which a class path with lib.grpc may have
     public NettyConnector(ThreadFactory threads, Executor blocking, Executor callbacks) {
         this.blocking = blocking;
         this.callbacks = callbacks;
-        loop = new NioEventLoopGroup(1, threads);
+        loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
     }
 
     @Override
