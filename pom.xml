@@ -39,6 +39,7 @@
     <module>itests/support</module>
     <module>bundles/lib.xodus</module>
     <module>bundles/lib.log</module>
+    <module>bundles/lib.isolated</module>
     <module>bundles/env</module>
     <module>bundles/gocompat</module>
     <module>bundles/settings</module>
@@ -639,7 +640,12 @@
               <bnd><![CDATA[
 Bundle-SymbolicName: $<project.groupId>.$<project.artifactId>;singleton:=true
 Bundle-Name: Quoin $<project.artifactId>
-Import-Package: !org.jspecify.annotations,*
+# These attributes let an import match the hidden exports of lib.isolated; see its README.
+libraries = io.grpc.*;provider=quoin,\
+    at.favre.*;com.google.*;com.nimbusds.*;io.netty.*;jakarta.json.*;jetbrains.exodus.*;\
+    org.apache.felix.cm.json.*;org.h2.*;org.xbill.*;picocli.*;bundle-version=0
+Import-Package: !org.jspecify.annotations,$<libraries>,*
+-fixupmessages.libraries: "Unused Import-Package instructions"
 # Our packages grow in the micro version, so the lower bound of an import includes it.
 floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
 -consumer-policy: $<range;[$<floor>,+)>

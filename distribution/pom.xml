@@ -389,6 +389,7 @@
             </goals>
             <configuration>
               <featuresFile>mvn:dev.quoin/features/${project.version}/xml/features</featuresFile>
+              <ignoreDependencyFlag>true</ignoreDependencyFlag>
               <resourcesDir>${project.build.directory}/kar</resourcesDir>
               <finalName>quoin-${project.version}</finalName>
               <classifier>karaf</classifier>

@@ -48,6 +48,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>lib.isolated</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>env</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -288,6 +294,33 @@
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
+        <artifactId>xml-maven-plugin</artifactId>
+        <version>1.1.0</version>
+        <executions>
+          <execution>
+            <id>karaf</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>transform</goal>
+            </goals>
+            <configuration>
+              <forceCreation>true</forceCreation>
+              <transformationSets>
+                <transformationSet>
+                  <dir>${project.build.outputDirectory}</dir>
+                  <includes>
+                    <include>feature.xml</include>
+                  </includes>
+                  <stylesheet>${project.basedir}/src/main/xslt/karaf.xsl</stylesheet>
+                  <outputDir>${project.build.directory}/karaf</outputDir>
+                </transformationSet>
+              </transformationSets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <version>3.6.1</version>
         <executions>
@@ -300,7 +333,7 @@
             <configuration>
               <artifacts>
                 <artifact>
-                  <file>${project.build.outputDirectory}/feature.xml</file>
+                  <file>${project.build.directory}/karaf/feature.xml</file>
                   <type>xml</type>
                   <classifier>features</classifier>
                 </artifact>
@@ -342,7 +375,7 @@
                   <descriptors>
                     <descriptor>mvn:org.apache.karaf.features/framework/${karaf.version}/xml/features</descriptor>
                     <descriptor>mvn:org.apache.karaf.features/standard/${karaf.version}/xml/features</descriptor>
-                    <descriptor>file:${project.build.outputDirectory}/feature.xml</descriptor>
+                    <descriptor>file:${project.build.directory}/karaf/feature.xml</descriptor>
                   </descriptors>
                   <javase>17</javase>
                   <framework>

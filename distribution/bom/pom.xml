@@ -50,6 +50,7 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>gocompat</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.grpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>lib.isolated</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.xodus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>limits</artifactId><version>${project.version}</version></dependency>

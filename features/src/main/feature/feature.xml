@@ -3,6 +3,9 @@
   The features of Quoin, for bin/etcd, Karaf and quoin-exam. Only Karaf reads configfile, capability, and what is marked
   dependency="true". install="manual" keeps the .kar from installing a feature by itself.
 
+  Karaf gets a derived file, mvn:dev.quoin/features/${project.version}/xml/features, in which the bundle lib.isolated replaces
+  the third-party bundles. A new library must therefore be added to lib.isolated too.
+
   Start levels: 10 libraries and API, 20 the apply path, 30 protocols, 40 the endpoint.
 -->
 <features name="quoin-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">

@@ -11,6 +11,18 @@
       <source>${quoin.home}/etc/features.cfg</source>
       <outputDirectory>quoin/etc</outputDirectory>
     </file>
+    <file>
+      <source>${project.basedir}/../../../features/target/karaf/feature.xml</source>
+      <outputDirectory>karaf</outputDirectory>
+    </file>
+    <file>
+      <source>${project.basedir}/../../../bundles/lib.isolated/target/lib.isolated-${project.version}.jar</source>
+      <outputDirectory>karaf/dev/quoin/lib.isolated/${project.version}</outputDirectory>
+    </file>
+    <file>
+      <source>${project.basedir}/../../../bundles/lib.isolated/target/lib.isolated-${project.version}-shared.jar</source>
+      <outputDirectory>karaf/dev/quoin/lib.isolated/${project.version}</outputDirectory>
+    </file>
   </files>
   <fileSets>
     <fileSet>

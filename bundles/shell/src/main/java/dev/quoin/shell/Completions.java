@@ -19,7 +19,7 @@ final class Completions {
         try {
             offered.put(sessions, new KarafCompletion(context, sessions, next));
         } catch (NoClassDefFoundError e) {
-            // The import is optional, and Karaf's shell came after it was looked for.
+            // The import is dynamic, and this Karaf's shell has a version that it does not match.
         }
     }
 

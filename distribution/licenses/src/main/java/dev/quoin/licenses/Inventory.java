@@ -29,7 +29,7 @@ final class Inventory {
 
     private Inventory() {}
 
-    /** The libraries of a class path of which bnd has copied a file to {@code classes}, under any name. */
+    /** The libraries of a class path of which bnd has copied the jar, or a file of it, to {@code classes}, under any name. */
     static SortedSet<Library> embedded(Path classes, List<Path> classPath, LocalRepository repository)
             throws IOException {
         Set<List<Long>> contents = new HashSet<>();
@@ -37,16 +37,16 @@ final class Inventory {
             if (!file.startsWith(classes.resolve("META-INF"))
                     && !file.startsWith(classes.resolve(OWN))
                     && Files.size(file) >= DISTINCTIVE_BYTES) {
-                CRC32 checksum = new CRC32();
-                checksum.update(Files.readAllBytes(file));
-                contents.add(List.of(Files.size(file), checksum.getValue()));
+                contents.add(sizeAndChecksum(file));
             }
         }
         SortedSet<Library> embedded = new TreeSet<>();
         for (Path jar : classPath) {
             if (repository.hasLibrary(jar)) {
                 try (ZipFile zip = new ZipFile(jar.toFile())) {
-                    if (zip.stream().anyMatch(entry -> contents.contains(List.of(entry.getSize(), entry.getCrc())))) {
+                    if (contents.contains(sizeAndChecksum(jar))
+                            || zip.stream()
+                                    .anyMatch(entry -> contents.contains(List.of(entry.getSize(), entry.getCrc())))) {
                         embedded.add(repository.at(jar));
                     }
                 }
@@ -69,6 +69,12 @@ final class Inventory {
             }
         }
         return named;
+    }
+
+    private static List<Long> sizeAndChecksum(Path file) throws IOException {
+        CRC32 checksum = new CRC32();
+        checksum.update(Files.readAllBytes(file));
+        return List.of(Files.size(file), checksum.getValue());
     }
 
     /** The libraries below some directories, each with the relative paths of the jars that are it or embed it. */

@@ -80,6 +80,15 @@ final class MainTest {
     }
 
     @Test
+    void namesALibraryThatIsEmbeddedAsAWholeJar() throws Exception {
+        Path nested = library("nested", APACHE, Map.of("a/A.class", "code"));
+        Path classes = Files.createDirectories(directory.resolve("classes"));
+        Files.copy(nested, classes.resolve("nested.jar"));
+        Main.bundle(repository(), classes, List.of(nested));
+        assertThat(classes.resolve(Inventory.EMBEDDED)).hasContent("org.example:nested:1");
+    }
+
+    @Test
     void choosesTheAcceptedOneOfTheLicencesInAHeader() throws Exception {
         String manifest = "Bundle-License: LGPL-2.1;description=\"a, MIT\", \"Apache-2.0\";link=x\n";
         ship(library("dual", "", Map.of("META-INF/MANIFEST.MF", manifest)));

@@ -3,15 +3,21 @@ package dev.quoin.launcher.framework;
 import java.io.File;
 import java.net.MalformedURLException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.connect.ConnectModule;
 import org.osgi.framework.connect.ModuleConnector;
+import org.osgi.framework.namespace.PackageNamespace;
+import org.osgi.framework.wiring.BundleCapability;
+import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
+import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
  * Installs the bundles whose jars are on the JVM's class path through OSGi Connect (Core 8), so that the JVM loads
@@ -65,6 +71,32 @@ public final class ClassPathBundles implements ModuleConnector {
             }
         }
         begun = true;
+    }
+
+    /**
+     * Returns the added or updated bundles and all that depend on them. That includes each of Quoin's bundles that could
+     * import from one of them dynamically, which a bundle on the class path cannot do.
+     */
+    public static Collection<Bundle> usersOf(
+            Collection<Bundle> changed, Collection<Bundle> all, FrameworkWiring wiring) {
+        List<Bundle> roots = new ArrayList<>(changed);
+        for (Bundle exporter : changed) {
+            for (Bundle bundle : all) {
+                if (String.valueOf(bundle.getSymbolicName()).startsWith("dev.quoin.") && mayImport(bundle, exporter)) {
+                    roots.add(bundle);
+                }
+            }
+        }
+        return wiring.getDependencyClosure(roots);
+    }
+
+    private static boolean mayImport(Bundle importer, Bundle exporter) {
+        List<BundleCapability> exports =
+                exporter.adapt(BundleRevision.class).getDeclaredCapabilities(PackageNamespace.PACKAGE_NAMESPACE);
+        return importer.adapt(BundleRevision.class).getDeclaredRequirements(PackageNamespace.PACKAGE_NAMESPACE).stream()
+                .filter(wanted -> PackageNamespace.RESOLUTION_DYNAMIC.equals(
+                        wanted.getDirectives().get(PackageNamespace.REQUIREMENT_RESOLUTION_DIRECTIVE)))
+                .anyMatch(wanted -> exports.stream().anyMatch(wanted::matches));
     }
 
     @Override

@@ -215,7 +215,7 @@ public final class ServerFramework {
             // started.
             FrameworkWiring wiring = framework.adapt(FrameworkWiring.class);
             wiring.resolveBundles(installed);
-            classPath.begin(installed, wiring.getDependencyClosure(updates.installed()));
+            classPath.begin(installed, ClassPathBundles.usersOf(updates.installed(), installed, wiring));
             int ours = 0;
             while (ours < installed.size() && order.level(installed.get(ours)) < FIRST_LEVEL_OF_OURS) {
                 start(installed.get(ours++));

@@ -34,12 +34,7 @@ public final class LogActivator implements BundleActivator {
             provider.reopen();
         }
         stopped = false;
-        try {
-            OsgiLog.register(context);
-        } catch (NoClassDefFoundError e) {
-            // The import is optional. Without the package, SCR and Config Admin print to standard error.
-            LoggerFactory.getLogger(LogActivator.class).debug("the OSGi Log Service API is not installed", e);
-        }
+        OsgiLog.register(context);
     }
 
     @SuppressWarnings("unchecked") // the service property stands for the type arguments

@@ -78,8 +78,7 @@ final class KarafLaunch implements Launch {
                         + Carried.directory("karaf").toUri() + "@id=quoin-exam"));
         String[] names =
                 quoin.chosenFeatures().stream().map(distribution::fullName).toArray(String[]::new);
-        distribution
-                .karafRepositories()
+        quoin.karafRepositories()
                 .forEach(file -> options.add(features(file.toUri().toString(), names)));
         quoin.configurations(data)
                 .forEach((pid, settings) -> settings.forEach(

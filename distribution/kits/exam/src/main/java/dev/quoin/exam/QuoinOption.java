@@ -108,6 +108,13 @@ public final class QuoinOption implements Option {
         return container == null ? ContainerType.byProperty() : container;
     }
 
+    /** The features of the Karaf archive, with its isolated libraries, unless the test has chosen a distribution. */
+    List<Path> karafRepositories() {
+        return distribution == null
+                ? List.of(Carried.directory("karaf").resolve("feature.xml"))
+                : distribution.karafRepositories();
+    }
+
     Distribution distribution() {
         return distribution == null ? Distribution.at(Carried.directory("quoin")) : distribution;
     }

@@ -170,8 +170,6 @@ final class GogoTest {
         QuoinFramework framework = QuoinFramework.started(data, port, "quoin");
         install(framework, FELIX + "gogo.runtime", FELIX + "gogo.command");
         install(framework, "slf4j-nop", "slf4j-api", FELIX + "healthcheck.api");
-        // Optional packages that come later are seen by who is resolved again.
-        framework.bundle("shell").update();
         return framework;
     }
 
@@ -188,6 +186,7 @@ final class GogoTest {
     /** Waits until all is well: a member answers clients a moment before it has published itself and is ready. */
     private static void awaitHealth(QuoinFramework framework, String tag) {
         await().atMost(Client.PATIENCE)
+                .ignoreExceptions()
                 .untilAsserted(() -> assertThat(health(framework, tag)).contains("status=OK"));
     }
 

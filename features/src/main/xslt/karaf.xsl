@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Derives the features for Karaf from feature.xml. bundles/lib.isolated/README.md explains why they differ. -->
+<xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform"
+                xmlns="http://karaf.apache.org/xmlns/features/v1.6.0"
+                xmlns:f="http://karaf.apache.org/xmlns/features/v1.6.0" exclude-result-prefixes="f">
+  <xsl:output indent="yes"/>
+  <xsl:strip-space elements="*"/>
+
+  <xsl:template match="*|@*">
+    <xsl:copy>
+      <xsl:apply-templates select="@*|node()"/>
+    </xsl:copy>
+  </xsl:template>
+
+  <!-- These bundles are inside lib.isolated. -->
+  <xsl:template match="f:bundle[not(starts-with(., 'mvn:dev.quoin/')) or starts-with(., 'mvn:dev.quoin/lib.')]"/>
+
+  <!-- Karaf installs Declarative Services and the OSGi APIs only if the host has none. -->
+  <xsl:template match="f:feature/f:feature[. = 'scr'] | f:bundle[starts-with(., 'mvn:org.osgi/')]" priority="1">
+    <xsl:copy>
+      <xsl:attribute name="dependency">true</xsl:attribute>
+      <xsl:apply-templates select="@*|node()"/>
+    </xsl:copy>
+  </xsl:template>
+
+  <xsl:template match="f:feature[@name = 'quoin-runtime']">
+    <feature name="quoin-libraries" version="{@version}" install="manual" hidden="true">
+      <bundle start-level="10">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/></bundle>
+      <!-- The condition always holds, but Karaf's resolver ranks a conditional bundle after the host's own. -->
+      <conditional>
+        <condition>quoin-runtime</condition>
+        <bundle start-level="10">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/>/jar/shared</bundle>
+      </conditional>
+    </feature>
+    <xsl:copy>
+      <xsl:apply-templates select="@*"/>
+      <feature version="{@version}">quoin-libraries</feature>
+      <xsl:apply-templates/>
+    </xsl:copy>
+  </xsl:template>
+</xsl:stylesheet>
