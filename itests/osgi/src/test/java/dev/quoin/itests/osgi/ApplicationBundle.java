@@ -1,21 +1,16 @@
 package dev.quoin.itests.osgi;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.osgi.application.Greeter;
 import dev.quoin.itests.osgi.application.ProcessGreeter;
 import dev.quoin.itests.osgi.application.Witness;
 import dev.quoin.itests.support.Await;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
+import java.util.Map;
 
 /** Bundles of one component each. Their {@link Witness}es share a journal, which so has the order of all events. */
 record ApplicationBundle(Path directory) {
@@ -55,31 +50,21 @@ record ApplicationBundle(Path directory) {
     }
 
     private Path pack(String name, String attributes, String body) throws IOException {
-        String manifest = """
-                Manifest-Version: 1.0
-                Bundle-ManifestVersion: 2
-                Bundle-SymbolicName: application.%s
+        String headers = """
                 Export-Package: %s;version=1.0.0
                 Import-Package: org.osgi.service.condition
-                Service-Component: component.xml
-                """.formatted(name, Witness.class.getPackageName());
-        Path file = directory.resolve(name + ".jar");
-        try (JarOutputStream jar = new JarOutputStream(
-                Files.newOutputStream(file), new Manifest(new ByteArrayInputStream(manifest.getBytes(UTF_8))))) {
-            jar.putNextEntry(new JarEntry("component.xml"));
-            jar.write(
-                    "<scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.3.0' name='%s' immediate='true' %s>%s</scr:component>"
-                            .formatted(name, attributes, body)
-                            .getBytes(UTF_8));
-            for (Class<?> type : List.of(Witness.class, Greeter.class, ProcessGreeter.class)) {
-                String entry = type.getName().replace('.', '/') + ".class";
-                jar.putNextEntry(new JarEntry(entry));
-                try (InputStream in = type.getResourceAsStream("/" + entry)) {
-                    in.transferTo(jar);
-                }
-            }
-        }
-        return file;
+                Service-Component: component.xml""".formatted(Witness.class.getPackageName());
+        String component =
+                "<scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.3.0' name='%s' immediate='true' %s>%s</scr:component>"
+                        .formatted(name, attributes, body);
+        return BundleJar.write(
+                directory,
+                "application." + name,
+                headers,
+                Map.of("component.xml", component),
+                Witness.class,
+                Greeter.class,
+                ProcessGreeter.class);
     }
 
     List<String> journal() throws IOException {

@@ -2,6 +2,7 @@ package dev.quoin.itests.osgi;
 
 import dev.quoin.itests.support.Await;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ final class Writers implements AutoCloseable {
     private static final long PAUSE_NANOS = 5_000_000;
 
     private final Client client;
+    private final Duration pause;
     private final AtomicInteger next = new AtomicInteger();
     private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
     private final Set<String> refusals = ConcurrentHashMap.newKeySet();
@@ -25,6 +27,12 @@ final class Writers implements AutoCloseable {
     private volatile boolean closed;
 
     Writers(Client client) {
+        this(client, Duration.ZERO);
+    }
+
+    /** @param pause how long each writer waits after an acknowledged put */
+    Writers(Client client, Duration pause) {
+        this.pause = pause;
         this.client = client;
         for (int i = 0; i < WRITERS; i++) {
             Thread thread = new Thread(this::write, "test-writer-" + i);
@@ -40,6 +48,7 @@ final class Writers implements AutoCloseable {
             Status status = client.tryPut(key, "v" + number);
             if (status.isOk()) {
                 acknowledged.put(key, "v" + number);
+                LockSupport.parkNanos(pause.toNanos());
             } else {
                 refusals.add(status.getCode() + " " + status.getDescription());
                 LockSupport.parkNanos(PAUSE_NANOS);
