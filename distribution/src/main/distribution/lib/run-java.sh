@@ -194,17 +194,6 @@ run_tool() {
   path=$home/lib/launcher.jar:$home/lib/ctl.jar:$home/lib/shell.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar
   path=$path:$home/lib/client.jar:$home/lib/archiver.jar:$home/lib/snakeyaml.jar
   add_bundles all
-  # Last, all other bundles: a third party's storage engine and its libraries.
-  others=$(cd "$home/system" && find -L . -name '*.jar')
-  # Split at newlines. A here-document would need a temporary file in some shells.
-  separators=$IFS
-  IFS='
-'
-  for jar in $others; do
-    jar=$home/system/${jar#./}
-    case $path: in *":$jar:"*) ;; *) path=$path:$jar ;; esac
-  done
-  IFS=$separators
   # Only "quoin archive" needs the SDKs of the object stores and Tink; any other command would search them for services.
   case " $* " in
     *".Quoin archive "* | *".Quoin "*" archive "*)

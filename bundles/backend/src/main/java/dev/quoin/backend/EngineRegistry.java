@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The storage engines that are installed, and the choice among them. Any thread. */
 final class EngineRegistry {
@@ -21,6 +22,17 @@ final class EngineRegistry {
 
     /** The names that {@link #named} did not find. */
     private final Set<String> missed = new HashSet<>();
+
+    private final @Nullable AddedEngines added;
+
+    EngineRegistry() {
+        this(null);
+    }
+
+    /** @param added loads an engine that is not registered; null in a member, where all engines are services */
+    EngineRegistry(@Nullable AddedEngines added) {
+        this.added = added;
+    }
 
     /** Adds an engine, and returns whether {@link #named} has failed to find it before. */
     synchronized boolean add(BackendFactory factory) {
@@ -58,6 +70,9 @@ final class EngineRegistry {
 
     synchronized BackendFactory named(String name) throws BackendException {
         BackendFactory factory = factories.get(name);
+        if (factory == null && added != null) {
+            return added.load(name);
+        }
         if (factory == null) {
             missed.add(name);
             throw new EngineMissingException("storage engine " + name + " is not installed; installed engines: "
@@ -82,6 +97,9 @@ final class EngineRegistry {
     synchronized BackendFactory choose(String configured) throws BackendException {
         if (!configured.isEmpty()) {
             return named(configured);
+        }
+        if (factories.isEmpty() && added != null) {
+            return added.load("");
         }
         if (factories.size() > 1 && !factories.containsKey(PREFERRED)) {
             throw new BackendException(

@@ -6,12 +6,40 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.StoreMeters;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.ServiceLoader;
 
 /** The active backend for a command that works on a stopped member's directory, outside the framework. */
 public final class OfflineBackend {
 
     private OfflineBackend() {}
+
+    /**
+     * Opens what the marker names, with any engine that the member has. An engine that is not on the class path is loaded from
+     * its bundle when it is first needed.
+     */
+    public static ActiveBackend ofMember(Disk disk, Path dataDirectory) {
+        return create(disk, new EngineRegistry(AddedEngines.of(dataDirectory)), onClassPath(), 0, 0);
+    }
+
+    /** Creates a temporary store in an empty directory, with the default engine or else with another of the distribution. */
+    public static ActiveBackend temporary(Disk disk, Path directory) {
+        List<BackendFactory> best = onClassPath().stream()
+                .sorted(Comparator.comparing(
+                                (BackendFactory engine) -> !engine.name().equals(EngineRegistry.PREFERRED))
+                        .thenComparing(engine -> !engine.durable()))
+                .limit(1)
+                .toList();
+        return create(disk, new EngineRegistry(AddedEngines.of(directory)), best, 0, 0);
+    }
+
+    private static List<BackendFactory> onClassPath() {
+        return ServiceLoader.load(BackendFactory.class, OfflineBackend.class.getClassLoader()).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+    }
 
     /** Opens what the marker names, if its engine is among these; an engine is never changed. */
     public static ActiveBackend of(Disk disk, List<BackendFactory> engines) {
@@ -25,7 +53,11 @@ public final class OfflineBackend {
      * @param batchOperations number of operations at which it is sent; 0 means the default
      */
     public static ActiveBackend of(Disk disk, List<BackendFactory> engines, long batchMillis, int batchOperations) {
-        EngineRegistry offer = new EngineRegistry();
+        return create(disk, new EngineRegistry(), engines, batchMillis, batchOperations);
+    }
+
+    private static ActiveBackend create(
+            Disk disk, EngineRegistry offer, List<BackendFactory> engines, long batchMillis, int batchOperations) {
         engines.forEach(offer::add);
         return new ActiveStore(
                 disk, offer, new StoreMeters(Meters.NONE), Batching.of(batchMillis, batchOperations), "");

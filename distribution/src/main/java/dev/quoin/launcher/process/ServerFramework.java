@@ -115,7 +115,14 @@ public final class ServerFramework {
 
     /** A framework as a member has it, with nothing installed. */
     public static Framework bare(CacheDirectory cache) {
-        return factory().newFramework(properties(cache.framework(), cache.configurations()), null);
+        return bare(cache, Map.of());
+    }
+
+    /** The same, with further framework properties. */
+    public static Framework bare(CacheDirectory cache, Map<String, String> more) {
+        Map<String, String> properties = properties(cache.framework(), cache.configurations());
+        properties.putAll(more);
+        return factory().newFramework(properties, null);
     }
 
     /** The launcher's own, whatever else the calling thread may see. */

@@ -35,11 +35,7 @@ final class ThirdParty {
                         "Import-Package", "dev.quoin.api.backend,com.example.codec;version=\"[1,2)\"",
                         "Provide-Capability", "osgi.service;objectClass:List<String>=\"" + FACTORY + "\"",
                         "Service-Component", "OSGI-INF/text.xml"),
-                Map.of(
-                        "OSGI-INF/text.xml",
-                        component,
-                        "META-INF/services/" + FACTORY,
-                        "com.example.engine.TextFactory"));
+                Map.of("OSGI-INF/text.xml", component));
     }
 
     static Path codec(Path directory, String version) throws IOException {

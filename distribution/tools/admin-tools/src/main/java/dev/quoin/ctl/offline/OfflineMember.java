@@ -1,7 +1,6 @@
 package dev.quoin.ctl.offline;
 
 import dev.quoin.api.backend.ActiveBackend;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
@@ -27,23 +26,16 @@ import dev.quoin.v2store.ReplicatedTrees;
 import dev.quoin.wal.SegmentedLogs;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A member's data directory, with the providers that read and write it outside the framework.
  *
- * <p>Creating one opens nothing, and the directory need not exist. Storage engines are found by {@link ServiceLoader}: a
- * jar names its {@link BackendFactory} in {@code META-INF/services}.
+ * <p>Creating one opens nothing, and the directory need not exist.
  */
 public final class OfflineMember {
-    private static final int ENGINE_FAILURES_MAX = 100;
-
     private final Disk disk;
     private final Clock clock = new SystemClock();
     private final Path dataDirectory;
@@ -158,7 +150,7 @@ public final class OfflineMember {
 
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
-        return OfflineBackend.of(disk, engines(AddedEngines.loader(dataDirectory)));
+        return OfflineBackend.ofMember(disk, dataDirectory);
     }
 
     /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */
@@ -176,25 +168,5 @@ public final class OfflineMember {
             }
         }
         return false;
-    }
-
-    /** An engine that cannot be loaded is skipped with a warning: it matters only if the directory is on it. */
-    static List<BackendFactory> engines(ClassLoader loader) {
-        List<BackendFactory> engines = new ArrayList<>();
-        Iterator<BackendFactory> found =
-                ServiceLoader.load(BackendFactory.class, loader).iterator();
-        int failures = 0;
-        while (failures < ENGINE_FAILURES_MAX) {
-            try {
-                if (!found.hasNext()) {
-                    break;
-                }
-                engines.add(found.next());
-            } catch (ServiceConfigurationError | LinkageError e) {
-                failures++;
-                System.err.println("warning: cannot load a storage engine: " + e.getMessage());
-            }
-        }
-        return engines;
     }
 }

@@ -1,7 +1,6 @@
 package dev.quoin.archiver.replay;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
@@ -29,7 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +50,7 @@ public final class Replica implements AutoCloseable {
         requireHeap(base.count(Bucket.KEY) * INDEX_BYTES_PER_RECORD);
         this.point = point;
         Clock clock = new SystemClock();
-        List<BackendFactory> engines = ServiceLoader.load(BackendFactory.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
-        store = OfflineBackend.of(new LocalDisk(), engines).open(directory);
+        store = OfflineBackend.temporary(new LocalDisk(), directory).open(directory);
         try {
             ImageImport.copy(base, store);
             applier = new OfflineApplier(
