@@ -171,6 +171,9 @@ final class ImageTest {
         try (Server member = Server.of(Server.Kind.QUOIN, directory.resolve("archive-data"))
                 .program(home.resolve("bin/etcd"))
                 .variable("JAVA_HOME", absent)
+                .variable(
+                        "QUOIN_JAVA_OPTS",
+                        "-Dcom.sun.management.jmxremote -agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0")
                 .start()) {
             assertThat(Program.output(
                             "env",
