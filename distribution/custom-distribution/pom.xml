@@ -36,13 +36,13 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The distribution to take from. It must not be older than this pom, whose options it has to know. -->
+    <!-- The distribution to take from. -->
     <quoin.version>1.0.0</quoin.version>
     <!-- Names of features, separated by commas; see features/feature.xml of a distribution. -->
     <quoin.features>quoin</quoin.features>
     <!-- all, none, or names of programs in bin, separated by commas. -->
     <quoin.tools>all</quoin.tools>
-    <!-- false leaves out the native cryptography library. -->
+    <!-- false leaves out the native cryptography library; it needs a quoin.version after 1.0.0. -->
     <quoin.native-crypto>true</quoin.native-crypto>
     <quoin.work>${project.build.directory}/quoin</quoin.work>
   </properties>
@@ -77,6 +77,28 @@
       </activation>
       <build>
         <plugins>
+          <!-- An earlier build may have copied a dependency that the project no longer has, or another version of one. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>earlier-bundles</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets combine.self="override">
+                    <fileset>
+                      <directory>${quoin.work}/bundles</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
             <version>3.8.1</version>
@@ -131,7 +153,7 @@
                     <argument>--from=${quoin.work}/quoin-${quoin.version}</argument>
                     <argument>--features=${quoin.features}</argument>
                     <argument>--tools=${quoin.tools}</argument>
-                    <argument>--native-crypto=${quoin.native-crypto}</argument>
+                    <argument>${quoin.native-crypto.argument}</argument>
                     <argument>--bundle=${quoin.work}/bundles</argument>
                     <argument>--output=${project.build.directory}/${project.build.finalName}.tar.gz</argument>
                   </arguments>
@@ -151,6 +173,20 @@
             <artifactId>build-helper-maven-plugin</artifactId>
             <version>3.6.1</version>
             <executions>
+              <!-- Release 1.0.0 does not know this option. Maven cannot omit an argument, so the default repeats another one. -->
+              <execution>
+                <id>native-crypto</id>
+                <goals>
+                  <goal>regex-property</goal>
+                </goals>
+                <configuration>
+                  <name>quoin.native-crypto.argument</name>
+                  <value>--native-crypto=${quoin.native-crypto}</value>
+                  <regex>^--native-crypto=true$</regex>
+                  <replacement>--tools=${quoin.tools}</replacement>
+                  <failIfNoMatch>false</failIfNoMatch>
+                </configuration>
+              </execution>
               <execution>
                 <id>attach</id>
                 <phase>package</phase>
