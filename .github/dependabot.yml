@@ -4,6 +4,7 @@ updates:
     directories:
       - /
       - /distribution/image
+      - /distribution/examples/own-bundles
       - /distribution/examples/junit
       - /distribution/examples/pax-exam
       - /distribution/examples/custom-distribution

@@ -319,7 +319,7 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- For index.xml: it reads the .cfg files of a framework that bnd launches. -->
+          <!-- sdk: File Install reads the .cfg files of a framework that bnd launches. The annotations are for compiling bundles. -->
           <execution>
             <id>fileinstall</id>
             <phase>prepare-package</phase>
@@ -333,6 +333,14 @@
                   <groupId>org.apache.felix</groupId>
                   <artifactId>org.apache.felix.fileinstall</artifactId>
                   <version>3.7.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.osgi</groupId>
+                  <artifactId>org.osgi.service.component.annotations</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.osgi</groupId>
+                  <artifactId>org.osgi.service.metatype.annotations</artifactId>
                 </artifactItem>
               </artifactItems>
             </configuration>

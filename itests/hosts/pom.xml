@@ -78,6 +78,7 @@
         <configuration>
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
+            <maven.home>${maven.home}</maven.home>
             <quoin.version>${project.version}</quoin.version>
             <karaf.version>${karaf.version}</karaf.version>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>

@@ -8,6 +8,7 @@ import dev.quoin.exam.QuoinOption;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Shell;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.itests.support.Tools;

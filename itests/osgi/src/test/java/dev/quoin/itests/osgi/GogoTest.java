@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Shell;
 import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

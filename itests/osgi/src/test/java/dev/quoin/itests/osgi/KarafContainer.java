@@ -1,6 +1,7 @@
 package dev.quoin.itests.osgi;
 
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

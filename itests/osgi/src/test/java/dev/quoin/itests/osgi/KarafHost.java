@@ -7,6 +7,7 @@ import dev.quoin.itests.osgi.application.Greeter;
 import dev.quoin.itests.osgi.application.ProcessGreeter;
 import dev.quoin.itests.osgi.application.WiringProbe;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.quoin.itests.osgi;
+package dev.quoin.itests.hosts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A page of the documentation as a reader follows it: a fenced block below a line that is nothing but a bold path is that file,
@@ -13,13 +16,15 @@ import java.util.Locale;
  */
 final class Guide {
     /** Commands, and what they print; null where the page does not say. */
-    record Step(String commands, String printed) {}
+    record Step(String commands, @Nullable String printed) {}
 
     private final List<String> lines;
     private final List<Step> steps = new ArrayList<>();
+    private final Map<String, String> files = new TreeMap<>();
 
     private Guide(List<String> lines) {
         this.lines = lines;
+        parse();
     }
 
     static Guide read(Path page) throws IOException {
@@ -36,8 +41,16 @@ final class Guide {
         return new Guide(lines.subList(lines.indexOf(heading), lines.size()));
     }
 
-    /** Writes the files into an empty folder, and returns the steps in order. */
-    List<Step> follow(Path folder) throws IOException {
+    List<Step> steps() {
+        return steps;
+    }
+
+    /** The content of each file that the page shows, by its path. */
+    Map<String, String> files() {
+        return files;
+    }
+
+    private void parse() {
         String path = "";
         for (int at = 0; at < lines.size(); at++) {
             String line = lines.get(at);
@@ -49,26 +62,24 @@ final class Guide {
                     end++;
                 }
                 String text = String.join("\n", lines.subList(at + 1, end)) + "\n";
-                take(line.substring(3).toLowerCase(Locale.ROOT), path, text, folder);
+                take(line.substring(3).toLowerCase(Locale.ROOT), path, text);
                 path = "";
                 at = end;
             }
         }
-        return List.copyOf(steps);
     }
 
-    private void take(String language, String path, String text, Path folder) throws IOException {
+    private void take(String language, String path, String text) {
         if (!path.isEmpty()) {
-            Path file = folder.resolve(path);
-            Files.createDirectories(file.getParent());
-            Files.writeString(file, text);
+            files.put(path, text);
         } else if (language.equals("sh")) {
             steps.add(new Step(text, null));
         } else if (language.equals("text") && !steps.isEmpty()) {
             Step last = steps.remove(steps.size() - 1);
             steps.add(new Step(last.commands, text));
         } else {
-            throw new IOException("a block of the page is neither a file nor a command nor its output: " + text);
+            throw new IllegalArgumentException(
+                    "a block of the page is neither a file nor a command nor its output: " + text);
         }
     }
 }

@@ -1,8 +1,5 @@
-package dev.quoin.itests.osgi;
+package dev.quoin.itests.support;
 
-import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Starts;
-import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,19 +9,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs commands in a folder, with the Maven of this build as {@code mvn}, and members and clients on ports of their own
- * where the commands name none.
+ * where the commands name none. Maven is given by the system properties {@code maven.home} and {@code maven.repo.local}.
  */
-final class Shell {
+public final class Shell {
     private static final long SECONDS_MAX = 600;
 
-    final int port = Ports.free();
+    public final int port = Ports.free();
     private final Path folder;
     private final Path bin;
 
-    Shell(Path folder) throws IOException {
+    public Shell(Path folder) throws IOException {
         this.folder = folder;
         this.bin = Files.createDirectories(folder.resolve(".bin"));
-        String offline = System.getProperty("maven.offline").equals("offline=true") ? " -o" : "";
+        String offline = System.getProperty("maven.offline", "").equals("offline=true") ? " -o" : "";
         command(
                 "mvn",
                 "'" + System.getProperty("maven.home") + "/bin/mvn' -B" + offline + " '-Dmaven.repo.local="
@@ -41,7 +38,7 @@ final class Shell {
     }
 
     /** Runs a script to its end and returns what it printed; fails where a command fails. */
-    String run(String script) throws IOException, InterruptedException {
+    public String run(String script) throws IOException, InterruptedException {
         Path output = folder.resolve("output.txt");
         ProcessBuilder shell = new ProcessBuilder(
                         "sh", "-eu", "-c", script.replace("127.0.0.1:2379", "127.0.0.1:" + port))

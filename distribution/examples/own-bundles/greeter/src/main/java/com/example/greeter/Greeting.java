@@ -1,0 +1,10 @@
+package com.example.greeter;
+
+final class Greeting {
+
+    private Greeting() {}
+
+    static String to(String name) {
+        return "Hello, " + name + "!";
+    }
+}
