@@ -65,8 +65,9 @@ final class Comparison {
             });
         }
         return holders.entrySet().stream()
-                .map(entry -> "lacks the " + kind + " " + entry.getKey() + " of " + String.join(", ", entry.getValue())
-                        + ", and " + effect + "; install and configure it on all members or on none")
+                .map(entry -> "lacks the " + kind + " " + entry.getKey() + " that runs on "
+                        + String.join(", ", entry.getValue()) + ", and " + effect
+                        + "; install and configure it on all members or on none")
                 .toList();
     }
 

@@ -30,7 +30,7 @@ public record StatusPages(StatusMonitor monitor, LocalMember member) {
         send(report.thenApply(own -> own.json(member.id())), responder);
     }
 
-    /** @param requireRoot authorises the caller; no request filter takes part in that */
+    /** Sends the comparison if {@code requireRoot} authorises the caller. No request filter takes part in that. */
     public void answerClient(
             HttpRequest request, HttpResponder responder, BiConsumer<Caller, Reply<String>> requireRoot) {
         // A browser presents its certificate on behalf of any page.

@@ -52,7 +52,7 @@ class StatusMonitorTest {
         assertThat(monitor.problems())
                 .singleElement()
                 .asString()
-                .startsWith("lacks the request filter example (guard) of m2");
+                .startsWith("lacks the request filter example (guard) that runs on m2");
 
         filters.add(new FilterState("example", "", true, FilterState.Condition.MISSING, "", 0, 0, 0));
         assertThat(monitor.problems()).isEmpty();

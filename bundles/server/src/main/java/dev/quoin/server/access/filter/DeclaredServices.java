@@ -11,15 +11,15 @@ import java.util.Set;
  */
 public interface DeclaredServices {
     /** A component that provides the service. Its name is empty if only its bundle is known. */
-    record Provider(String bundle, String component) {}
+    record DeclaredComponent(String bundle, String component) {}
 
     /** Returns the providers that are declared and not bound. May block. */
-    default List<Provider> unboundProviders(Set<Long> bound) {
+    default List<DeclaredComponent> unboundProviders(Set<Long> bound) {
         return List.of();
     }
 
     /** Returns the provider of a service that is being unregistered, unless its bundle is being stopped for good. */
-    default Optional<Provider> returningProvider(Map<String, ?> properties) {
+    default Optional<DeclaredComponent> returningProvider(Map<String, ?> properties) {
         return Optional.empty();
     }
 

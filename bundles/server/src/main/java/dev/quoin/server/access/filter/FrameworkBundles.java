@@ -1,7 +1,7 @@
 package dev.quoin.server.access.filter;
 
 import dev.quoin.api.operations.Absence;
-import dev.quoin.server.access.filter.DeclaredServices.Provider;
+import dev.quoin.server.access.filter.DeclaredServices.DeclaredComponent;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -115,14 +115,14 @@ public final class FrameworkBundles implements FilterBundles, DeclaredServices {
     }
 
     @Override
-    public List<Provider> unboundProviders(Set<Long> bound) {
+    public List<DeclaredComponent> unboundProviders(Set<Long> bound) {
         return declared(bound).keySet().stream()
-                .map(id -> new Provider(id.bundle(), id.name()))
+                .map(id -> new DeclaredComponent(id.bundle(), id.name()))
                 .toList();
     }
 
     @Override
-    public Optional<Provider> returningProvider(Map<String, ?> properties) {
+    public Optional<DeclaredComponent> returningProvider(Map<String, ?> properties) {
         Bundle bundle = properties.get(Constants.SERVICE_BUNDLEID) instanceof Long id ? context.getBundle(id) : null;
         if (bundle == null) {
             return Optional.empty();
@@ -132,7 +132,7 @@ public final class FrameworkBundles implements FilterBundles, DeclaredServices {
         boolean returns = bundle.getState() == Bundle.ACTIVE
                 ? !component.isEmpty()
                 : isPersistentlyStarted(bundle) && !isStoppedByCommand(bundle);
-        return returns ? Optional.of(new Provider(name(bundle), component)) : Optional.empty();
+        return returns ? Optional.of(new DeclaredComponent(name(bundle), component)) : Optional.empty();
     }
 
     @Override

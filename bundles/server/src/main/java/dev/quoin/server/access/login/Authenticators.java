@@ -4,7 +4,7 @@ import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.server.access.filter.DeclaredServices;
-import dev.quoin.server.access.filter.DeclaredServices.Provider;
+import dev.quoin.server.access.filter.DeclaredServices.DeclaredComponent;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.Repeater;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class Authenticators implements AutoCloseable {
     private volatile boolean closed;
 
     // Guarded by this.
-    private final Set<Provider> expected = new HashSet<>();
+    private final Set<DeclaredComponent> expected = new HashSet<>();
     private final Set<Long> boundComponents = new HashSet<>();
     private long removals;
 
@@ -84,7 +84,7 @@ public final class Authenticators implements AutoCloseable {
     public void remove(Map<String, ?> properties) {
         long id = serviceId(properties);
         boolean inUpdate = updating.getAsBoolean();
-        Optional<Provider> returning = closed ? Optional.empty() : declared.returningProvider(properties);
+        Optional<DeclaredComponent> returning = closed ? Optional.empty() : declared.returningProvider(properties);
         Optional<AuthenticatorRunner> gone;
         synchronized (this) {
             gone = find(id);
@@ -102,7 +102,7 @@ public final class Authenticators implements AutoCloseable {
 
     /** Expects the authenticators that have not started yet. To be called before the member serves; may block. */
     public void expectDeclared() {
-        List<Provider> unbound = declared.unboundProviders(bound());
+        List<DeclaredComponent> unbound = declared.unboundProviders(bound());
         synchronized (this) {
             expected.addAll(unbound);
             changed();
@@ -111,7 +111,7 @@ public final class Authenticators implements AutoCloseable {
 
     /** Forgets the expected authenticators that are not coming. {@link #changed} schedules the next review. */
     private boolean review() {
-        List<Provider> gone;
+        List<DeclaredComponent> gone;
         long removalsBefore;
         synchronized (this) {
             gone = new ArrayList<>(expected);

@@ -36,15 +36,15 @@ class ExternalLoginsTest {
     private final ManualClock clock = new ManualClock();
     private final ManualExecutors executors = new ManualExecutors(clock);
     private boolean updating;
-    private final List<DeclaredServices.Provider> declared = new ArrayList<>();
+    private final List<DeclaredServices.DeclaredComponent> declared = new ArrayList<>();
     private final Authenticators authenticators = new Authenticators(executors, () -> updating, new DeclaredServices() {
         @Override
-        public List<DeclaredServices.Provider> unboundProviders(Set<Long> bound) {
+        public List<DeclaredServices.DeclaredComponent> unboundProviders(Set<Long> bound) {
             return List.copyOf(declared);
         }
 
         @Override
-        public Optional<DeclaredServices.Provider> returningProvider(Map<String, ?> properties) {
+        public Optional<DeclaredServices.DeclaredComponent> returningProvider(Map<String, ?> properties) {
             return declared.stream().findFirst();
         }
 
@@ -168,7 +168,7 @@ class ExternalLoginsTest {
     @Test
     void anAuthenticatorThatStartsAfterTheMemberIsExpected() {
         authenticators.remove(FIRST);
-        declared.add(new DeclaredServices.Provider("example", "keys"));
+        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
         authenticators.expectDeclared();
         executors.pass(Duration.ofMinutes(1));
         assertThat(logins.hasAuthenticators()).isTrue();
@@ -181,7 +181,7 @@ class ExternalLoginsTest {
 
     @Test
     void anExpectedAuthenticatorDoesNotHoldUpTheOthers() {
-        declared.add(new DeclaredServices.Provider("example", "keys"));
+        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
         authenticators.expectDeclared();
         assertThat(use("of:alice").response()).isEqualTo("alice");
     }
@@ -192,7 +192,7 @@ class ExternalLoginsTest {
         Grant grant =
                 new Grant("alice", expires.toEpochMilli(), byName.getClass().getName(), Grant.SESSION);
         logins.applySession(Sessions.entry(secret, grant).getAuthenticate(), 7);
-        declared.add(new DeclaredServices.Provider("example", "keys"));
+        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
         authenticators.remove(FIRST);
         assertThat(logins.identify(auth.state(), secret + ".7")).isNull();
         assertThat(logins.awaitsAuthenticator(secret + ".7")).isTrue();
