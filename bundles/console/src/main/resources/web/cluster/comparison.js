@@ -25,11 +25,11 @@ function comparison({ members, rows }) {
   return [
     h("p", {}, differences ? `${plural(differences, "difference")}.` : "No differences in what the members report."),
     table(["", ...members.map((member) => member.name)], rows.map(comparedRow), "No member has reported."),
-    members.map(({ name, error, notes }) => [error, ...notes].filter(Boolean).map((text) => muted(`${name}: ${text}.`))),
+    members.map(({ name, error, notes }) => [error, ...notes].map((text) => text && muted(`${name}: ${text}.`))),
   ];
 }
 
-/** Keeps the comparison in an element. Returns a function that gives its latest problems, as pairs of a member and a text. */
+/** Keeps the comparison in an element. Returns a function that gives its latest problems. */
 export function followComparison(element, signal) {
   let found = [];
   const show = (content) => update(element, card("What the members run", content));
