@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -39,8 +40,9 @@ public final class LogActivator implements BundleActivator {
 
     @SuppressWarnings("unchecked") // the service property stands for the type arguments
     private static void useHostLog(BundleContext context) throws InvalidSyntaxException {
-        for (var reference : context.getServiceReferences(Function.class, "(" + HostLog.SERVICE_PROPERTY + "=*)")) {
-            HostLog.use(context.getService(reference));
+        for (ServiceReference<?> reference :
+                context.getServiceReferences(Function.class, "(" + HostLog.SERVICE_PROPERTY + "=*)")) {
+            HostLog.use((Function<String, System.Logger>) context.getService(reference));
         }
     }
 
