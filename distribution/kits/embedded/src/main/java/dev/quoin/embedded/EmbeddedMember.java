@@ -61,16 +61,18 @@ public final class EmbeddedMember implements AutoCloseable {
      *
      * @throws IllegalStateException if the member is closed
      */
-    public synchronized Client client() {
-        if (closed) {
-            throw new IllegalStateException("the member is closed");
+    public Client client() {
+        synchronized (this) {
+            if (closed) {
+                throw new IllegalStateException("the member is closed");
+            }
+            if (client == null) {
+                ClientBuilder builder = Client.builder().endpoints(urls.local()).proxyVariables(Map.of());
+                clientSettings.accept(builder);
+                client = builder.build();
+            }
+            return client;
         }
-        if (client == null) {
-            ClientBuilder builder = Client.builder().endpoints(urls.local()).proxyVariables(Map.of());
-            clientSettings.accept(builder);
-            client = builder.build();
-        }
-        return client;
     }
 
     /**

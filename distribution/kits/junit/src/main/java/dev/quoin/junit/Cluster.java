@@ -158,16 +158,18 @@ public final class Cluster implements AutoCloseable {
 
     /** Stops all members and deletes their data and logs, blocking until that is done. Further calls do nothing. */
     @Override
-    public synchronized void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        try (directory) {
-            stopAll();
-        } finally {
-            shared.closed(this);
-            SharedInstallation.release();
+    public void close() {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            try (directory) {
+                stopAll();
+            } finally {
+                shared.closed(this);
+                SharedInstallation.release();
+            }
         }
     }
 

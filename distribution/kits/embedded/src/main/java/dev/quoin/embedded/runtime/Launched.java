@@ -109,7 +109,8 @@ public final class Launched {
 
     /** The call's own exception, not that of reflection. */
     @Nullable
-    public static Object answer(Method method, @Nullable Object target, Object... arguments) throws Exception {
+    public static Object answer(Method method, @Nullable Object target, @Nullable Object... arguments)
+            throws Exception {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
