@@ -38,6 +38,12 @@ record SourceFile(Path path, String text, List<Function> functions) {
 
     /** Those of them that are wanted, by their path below the root. */
     static List<SourceFile> all(String part, Predicate<String> wanted) throws IOException {
+        List<Path> paths = paths(part, wanted);
+        return paths.isEmpty() ? List.of() : parse(paths);
+    }
+
+    /** Returns the paths of the wanted sources, without parsing them. */
+    static List<Path> paths(String part, Predicate<String> wanted) throws IOException {
         List<Path> paths = new ArrayList<>();
         Files.walkFileTree(BuiltBundle.ROOT, new SimpleFileVisitor<>() {
             // What a build beside this one creates and deletes is nobody's source.
@@ -58,7 +64,7 @@ record SourceFile(Path path, String text, List<Function> functions) {
                 return FileVisitResult.CONTINUE;
             }
         });
-        return paths.isEmpty() ? List.of() : parse(paths);
+        return paths;
     }
 
     long lines() {
