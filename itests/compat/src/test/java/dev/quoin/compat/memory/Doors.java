@@ -119,6 +119,8 @@ final class Doors {
                             "/v2",
                             "/config/local/log",
                             "/console",
+                            "/quoin/cluster",
+                            "/quoin/status",
                             "/quoin/limits",
                             "/debug/pprof/",
                             "/debug/vars"),
@@ -150,6 +152,8 @@ final class Doors {
                             "/leases",
                             "/leases/internal",
                             "/downgrade/enabled",
+                            "/quoin/cluster",
+                            "/quoin/status",
                             "/quoin/"))
             .<Door>flatMap(rows -> rows)
             .toList();
