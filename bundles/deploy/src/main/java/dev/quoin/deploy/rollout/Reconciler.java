@@ -178,6 +178,7 @@ public final class Reconciler {
         if (!cluster.replace(view, turn)) {
             return false;
         }
+        activity = "";
         next.begin();
         change = next;
         return true;

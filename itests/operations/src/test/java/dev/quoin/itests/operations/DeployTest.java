@@ -16,6 +16,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,6 +129,29 @@ final class DeployTest {
             assertThat(member.quoin("bundles")).doesNotContain("9.0.0", "com.example.engine");
             assertThat(deployer.succeeds("status", "--check")).contains("xodus", "com.example.rule 1.0.0");
             requireFiltered(member);
+        }
+    }
+
+    @Test
+    void aJarThatIsLargerThanTheHeapReachesBothMembers() throws IOException {
+        Path large = directory.resolve("large.jar");
+        try (JarFile small = new JarFile(ThirdParty.codec(directory, "1.0.0").toFile());
+                JarOutputStream out = new JarOutputStream(Files.newOutputStream(large), small.getManifest())) {
+            out.setLevel(0);
+            out.putNextEntry(new JarEntry("padding"));
+            for (int mebibytes = 0; mebibytes < 260; mebibytes++) {
+                out.write(new byte[1 << 20]);
+            }
+        }
+        try (Cluster cluster = Cluster.of(
+                        directory,
+                        List.of(Server.Kind.QUOIN, Server.Kind.QUOIN),
+                        member -> deployer.trustedBy(member).variable("QUOIN_HEAP", "200m"))
+                .start()) {
+            deployer.use("--endpoints=" + cluster.member(0).endpoint());
+            assertThat(deployer.succeeds("apply", deployer.file("", rule, large)))
+                    .contains("runs on 2 of 2 members");
+            cluster.members().forEach(DeployTest::requireFiltered);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quoin.server.access.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.deploy.DeploymentGate;
 import dev.quoin.api.filter.FilteredRequest;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.metrics.Meters;
@@ -121,6 +122,24 @@ class AbsentFilterTest {
         assertThat(chain.isEmpty()).isTrue();
         chain.remove(idle);
         assertThat(chain.isEmpty()).isTrue();
+    }
+
+    @Test
+    void requestsWaitForTheDeploymentAndThenForItsRequiredFilter() {
+        assertThat(put().outcome).isEqualTo(SERVED);
+        chain.enforceDeployment(true);
+        Outcome early = put();
+        assertThat(state().problem()).contains("the bundle deploy is not running");
+
+        chain.putDeploymentGate(
+                Map.of(DeploymentGate.WAITING_FOR, "", DeploymentGate.REQUIRED_FILTERS, new String[] {"guard"}));
+        pass(1);
+        assertThat(chain.waitsForDeployment()).isFalse();
+        assertThat(early.outcome).isEqualTo(WAITS);
+
+        addComponent(REFUSING);
+        pass(1);
+        assertThat(early.outcome).isEqualTo(REFUSED);
     }
 
     @Test
