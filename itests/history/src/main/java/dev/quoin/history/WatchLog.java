@@ -150,7 +150,9 @@ public final class WatchLog {
         for (List<Event> events : byWatcher.values()) {
             for (Event event : events) {
                 truth.put(event.revision(), event);
-                Event twin = event.value() == null ? null : byValue.put(event.key() + "=" + event.value(), event);
+                // Members write the same value to this key again as they take turns.
+                boolean unique = event.value() != null && !event.key().equals("_quoin/deploy/rollout");
+                Event twin = unique ? byValue.put(event.key() + "=" + event.value(), event) : null;
                 if (twin != null && twin.revision() != event.revision()) {
                     return new Verdict.Bad("one write happened twice: " + twin + " and " + event);
                 }
