@@ -19,6 +19,7 @@ class EmbeddedTest {
         Loopback urls = Loopback.free();
         Path data = directory.resolve("data");
         MemberBuilder builder = EmbeddedMember.builder()
+                .name("one")
                 .clientUrls(urls.clientUrl())
                 .peerUrls(urls.peerUrl())
                 .temporaryDirectory(temporary);
