@@ -7,11 +7,20 @@ import dev.quoin.client.Keys;
 import dev.quoin.client.Lease;
 import dev.quoin.client.Ownership;
 import dev.quoin.client.Watch;
+import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +38,7 @@ public final class ClientCheck {
                     ClusterGrpc.newBlockingStub(client.channel()).memberList(MemberListRequest.getDefaultInstance());
             System.out.println("members: " + members.getMembersCount());
         }
+        ownChannels();
         System.out.println(
                 "wrong password: " + putStatus(connect(tls, "wrong", MINUTE)).getCode());
         Status wrongName = putStatus(connect(tls.withServerName("127.0.0.2"), "secret", Duration.ZERO));
@@ -36,6 +46,30 @@ public final class ClientCheck {
         System.out.println("unverified: "
                 + putStatus(connect(ClientTls.fromFiles(null, null, null, true), "secret", MINUTE))
                         .getCode());
+    }
+
+    /** Uses the host's gRPC transport if it has one, and otherwise the client's. */
+    private static void ownChannels() throws Exception {
+        ManagedChannel plain = ManagedChannelBuilder.forTarget(System.getenv("CHECK_PLAIN"))
+                .usePlaintext()
+                .build();
+        Metadata token = new Metadata();
+        token.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                AuthGrpc.newBlockingStub(plain)
+                        .authenticate(AuthenticateRequest.newBuilder()
+                                .setName("root")
+                                .setPassword("secret")
+                                .build())
+                        .getToken());
+        var trust = TlsChannelCredentials.newBuilder().trustManager(new File(System.getenv("CHECK_CA")));
+        ManagedChannel secure = Grpc.newChannelBuilder(
+                        System.getenv("CHECK_URL").replace("https://", ""), trust.build())
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(token))
+                .build();
+        System.out.println("own channel: " + putStatus(Client.over(secure)).getCode());
+        plain.shutdownNow();
+        secure.shutdownNow();
     }
 
     private static Client connect(ClientTls tls, String password, Duration failover) {

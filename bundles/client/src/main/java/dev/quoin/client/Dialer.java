@@ -1,5 +1,6 @@
 package dev.quoin.client;
 
+import dev.quoin.client.shaded.FallbackChannelProvider;
 import dev.quoin.client.shaded.ShadedConnector;
 import dev.quoin.client.transport.ChannelSettings;
 import dev.quoin.client.transport.Connector;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * application's libraries. A framework and Quoin's tools lack it, and use the gRPC and Netty that Quoin ships.
  */
 final class Dialer {
-    private static final boolean SHADED = hasShadedTransport();
+    private static final boolean SHADED = FallbackChannelProvider.hasShadedTransport();
 
     private final ClientBuilder settings;
     private final Connector<ManagedChannel> connector;
@@ -28,15 +29,6 @@ final class Dialer {
         connector = SHADED
                 ? new ShadedConnector(threads, blocking, callbacks)
                 : new NettyConnector(threads, blocking, callbacks);
-    }
-
-    private static boolean hasShadedTransport() {
-        try {
-            // With boot delegation, a bundle may see the transport of another copy of the client.
-            return Connector.class.isAssignableFrom(Class.forName("dev.quoin.shaded.transport.NettyConnector"));
-        } catch (ClassNotFoundException e) {
-            return false;
-        }
     }
 
     ManagedChannel dial(EndpointAddress address) {

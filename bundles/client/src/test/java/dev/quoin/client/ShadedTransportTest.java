@@ -18,11 +18,13 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Grpc;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import java.net.InetAddress;
@@ -107,6 +109,11 @@ final class ShadedTransportTest {
                 headers);
         call.halfClose();
         return closed;
+    }
+
+    @Test
+    void theApplicationsOwnChannelsKeepItsTransport() {
+        assertThat(ManagedChannelBuilder.forTarget("localhost:1")).isInstanceOf(NettyChannelBuilder.class);
     }
 
     @Test

@@ -2,19 +2,34 @@ package dev.quoin.client.shaded;
 
 import dev.quoin.shaded.io.grpc.ConnectivityState;
 import dev.quoin.shaded.io.grpc.ManagedChannel;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A shaded channel as a channel of the application's gRPC API. */
 final class ChannelAdapter extends io.grpc.ManagedChannel {
     private final ManagedChannel shaded;
+    private final io.grpc.Channel intercepted;
 
-    ChannelAdapter(ManagedChannel shaded) {
+    ChannelAdapter(ManagedChannel shaded, List<io.grpc.ClientInterceptor> interceptors) {
         this.shaded = shaded;
+        io.grpc.Channel direct = new io.grpc.Channel() {
+            @Override
+            public <Q, R> io.grpc.ClientCall<Q, R> newCall(
+                    io.grpc.MethodDescriptor<Q, R> method, io.grpc.CallOptions options) {
+                return new CallAdapter<>(shaded, method, options);
+            }
+
+            @Override
+            public String authority() {
+                return shaded.authority();
+            }
+        };
+        intercepted = io.grpc.ClientInterceptors.intercept(direct, interceptors);
     }
 
     @Override
     public <Q, R> io.grpc.ClientCall<Q, R> newCall(io.grpc.MethodDescriptor<Q, R> method, io.grpc.CallOptions options) {
-        return new CallAdapter<>(shaded, method, options);
+        return intercepted.newCall(method, options);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quoin.client.transport.ChannelSettings;
 import dev.quoin.client.transport.Connector;
 import dev.quoin.shaded.io.grpc.ManagedChannel;
 import dev.quoin.shaded.transport.NettyConnector;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
@@ -17,7 +18,7 @@ public final class ShadedConnector implements Connector<io.grpc.ManagedChannel> 
 
     @Override
     public io.grpc.ManagedChannel open(ChannelSettings settings) {
-        return new ChannelAdapter(shaded.open(settings));
+        return new ChannelAdapter(shaded.open(settings), List.of());
     }
 
     @Override

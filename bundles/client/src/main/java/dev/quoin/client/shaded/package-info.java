@@ -1,6 +1,7 @@
 /**
- * Adapts the shaded transport to the application's gRPC API, of which it uses nothing internal. In this package the imported gRPC types
- * are the shaded ones, and the application's are written in full. Only a class path with the shaded transport loads these classes.
+ * Adapts the shaded transport to the application's gRPC API, of which it uses nothing internal but the provider class.
+ * In this package the imported gRPC types are the shaded ones, and the application's are written in full.
+ * Only {@code FallbackChannelProvider} works without the shaded transport.
  */
 @NullMarked
 package dev.quoin.client.shaded;

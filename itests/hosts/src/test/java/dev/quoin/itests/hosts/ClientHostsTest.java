@@ -176,6 +176,7 @@ final class ClientHostsTest {
     /** Runs a program that calls {@code ClientCheck}, and returns its output. */
     private String check(ProcessBuilder command) throws IOException {
         command.environment().put("CHECK_URL", "https://localhost:" + tlsPort);
+        command.environment().put("CHECK_PLAIN", etcd.endpoint().replace("http://", ""));
         command.environment().put("CHECK_CA", certificate.toString());
         try (Program program = Program.start(command, directory.resolve("host.log"))) {
             assertThat(program.awaitExit()).as(program::tail).isZero();
@@ -185,6 +186,7 @@ final class ClientHostsTest {
                             "renewed: 60",
                             "locks held: false true",
                             "members: 1",
+                            "own channel: OK",
                             "wrong password: INVALID_ARGUMENT",
                             "No subject alternative names matching IP address 127.0.0.2",
                             "unverified: OK")
