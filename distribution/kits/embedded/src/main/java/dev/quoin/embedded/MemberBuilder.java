@@ -59,7 +59,7 @@ public final class MemberBuilder {
      */
     @CanIgnoreReturnValue
     public MemberBuilder clientUrls(String... urls) {
-        String list = String.join(",", urls);
+        String list = advertised(urls);
         return flags("--listen-client-urls=" + list, "--advertise-client-urls=" + list);
     }
 
@@ -69,8 +69,18 @@ public final class MemberBuilder {
      */
     @CanIgnoreReturnValue
     public MemberBuilder peerUrls(String... urls) {
-        String list = String.join(",", urls);
+        String list = advertised(urls);
         return flags("--listen-peer-urls=" + list, "--initial-advertise-peer-urls=" + list);
+    }
+
+    private static String advertised(String... urls) {
+        for (String url : urls) {
+            if (url.matches("https?://.*:0")) {
+                throw new IllegalArgumentException(
+                        "cannot advertise " + url + "; choose a port, or use quoin-junit, which finds free ones");
+            }
+        }
+        return String.join(",", urls);
     }
 
     /**
@@ -195,11 +205,32 @@ public final class MemberBuilder {
         }
     }
 
-    private void check() {
-        List<String> names = flags.stream()
+    private List<String> flagNames() {
+        return flags.stream()
                 .filter(flag -> flag.startsWith("-"))
                 .map(flag -> flag.split("=", 2)[0].replaceFirst("^--?", ""))
                 .toList();
+    }
+
+    /** etcd derives the cluster of a lone member from its peer URLs only if it has a name. The builder does so without one too. */
+    List<String> effectiveFlags() {
+        String prefix = "--initial-advertise-peer-urls=";
+        List<String> all = new ArrayList<>(flags);
+        if (flagNames().stream().noneMatch(name -> name.matches("name|initial-cluster|discovery.*"))) {
+            flags.stream()
+                    .filter(flag -> flag.startsWith(prefix))
+                    .reduce((earlier, later) -> later)
+                    .map(flag -> flag.substring(prefix.length()).replace(",", ",default="))
+                    .ifPresent(urls -> all.add(0, "--initial-cluster=default=" + urls));
+        }
+        return all;
+    }
+
+    private void check() {
+        List<String> names = flagNames();
+        if (names.stream().anyMatch(name -> name.matches("h|help|version"))) {
+            throw new IllegalArgumentException("--help and --version start no member; give them to bin/etcd");
+        }
         List<String> others =
                 names.stream().filter(name -> !name.equals("config-file")).toList();
         if (names.contains("config-file") && !others.isEmpty()) {
@@ -217,7 +248,7 @@ public final class MemberBuilder {
     }
 
     private EmbeddedMember launch(Installation installation, ClassLoader host) throws Exception {
-        Launched launched = Launched.prepare(installation, installation.home(), flags, features, bundles);
+        Launched launched = Launched.prepare(installation, installation.home(), effectiveFlags(), features, bundles);
         try {
             for (Map.Entry<String, Map<String, ?>> configuration : configurations.entrySet()) {
                 launched.configure(configuration.getKey(), configuration.getValue());

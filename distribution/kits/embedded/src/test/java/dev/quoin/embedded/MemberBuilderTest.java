@@ -26,6 +26,21 @@ class MemberBuilderTest {
         assertThatThrownBy(() -> builder.directBytes(0)).hasMessageContaining("16 MiB");
     }
 
+    @Test
+    void refusesSettingsThatGiveNoReachableMember() {
+        MemberBuilder builder = EmbeddedMember.builder();
+        assertThatThrownBy(() -> builder.clientUrls("http://127.0.0.1:0")).hasMessageContaining("choose a port");
+        assertThatThrownBy(builder.flags("--help")::start).hasMessageContaining("start no member");
+    }
+
+    @Test
+    void aLoneMemberNeedsNoNameToChangeItsPeerUrls() {
+        MemberBuilder builder = EmbeddedMember.builder().peerUrls("http://127.0.0.1:1", "http://127.0.0.1:2");
+        assertThat(builder.effectiveFlags())
+                .contains("--initial-cluster=default=http://127.0.0.1:1,default=http://127.0.0.1:2");
+        assertThat(builder.name("a").effectiveFlags()).noneMatch(flag -> flag.startsWith("--initial-cluster"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "http://0.0.0.0:1, http://a.example:2, http://127.0.0.1:1",
