@@ -23,6 +23,9 @@ final class Comparison {
     /** The value that {@code operations} reports for a running bundle of the release. Such rows are shown only if they differ. */
     private static final String STANDARD = "standard";
 
+    /** A member that waits for its deployment lists this bundle as a missing filter. No other member needs that filter. */
+    private static final String DEPLOYMENT_GATE = "dev.quoin.deploy";
+
     private final List<ClusterMember> members;
     private final Map<Long, Report> reports;
 
@@ -58,7 +61,7 @@ final class Comparison {
         Map<String, List<String>> holders = new TreeMap<>();
         for (ClusterMember member : members) {
             report(member.id()).section(section).forEach((plugin, state) -> {
-                boolean inForce = !state.startsWith("idle") && !state.equals("waiting");
+                boolean inForce = !state.startsWith("idle") && !state.equals("waiting") && !plugin.equals(DEPLOYMENT_GATE);
                 if (inForce && own.keySet().stream().noneMatch(mine -> same(mine, plugin))) {
                     holders.computeIfAbsent(plugin, key -> new ArrayList<>()).add(name(member));
                 }

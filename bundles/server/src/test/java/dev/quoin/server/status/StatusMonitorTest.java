@@ -66,6 +66,14 @@ class StatusMonitorTest {
     }
 
     @Test
+    void aMemberThatWaitsForItsDeploymentIsNoProblemOfTheOthers() {
+        Report waiting = Report.of(Map.of(Report.FILTERS, Map.of("dev.quoin.deploy", "missing")));
+        add(2, path -> ok(waiting.json(2)));
+        assertThat(compared()).contains("'values':['','missing'],'differs':true");
+        assertThat(monitor.problems()).isEmpty();
+    }
+
+    @Test
     void theWarningOutlastsAnOutageButNotTheRemovalOfTheOtherMember() {
         add(2, path -> withFilter(2, "active"));
         executors.pass(POLL);
