@@ -19,6 +19,17 @@ public record ClusterReport(
         String keyProblem,
         List<Peer> members,
         Map<String, Inspection> inspections) {
+    /** Returns a serial number that every member accepts, even one whose own document the others refuse. */
+    public long nextSerial() throws DeployException {
+        List<String> refused = members.stream().map(member -> member.progress().refused()).toList();
+        long highest = members.stream()
+                .map(Peer::progress)
+                .filter(progress -> refused.contains(progress.digest()))
+                .mapToLong(Progress::serial)
+                .reduce(signed.read().serial(), Math::max);
+        return highest + 1;
+    }
+
     /** Throws if members are still changing to the deployment, or returning from it. */
     public void requireNoRollout() throws DeployException {
         boolean returning = outcome == Outcome.FAILED

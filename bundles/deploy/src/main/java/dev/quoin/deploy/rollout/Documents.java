@@ -105,11 +105,12 @@ public final class Documents {
 
     /** Accepts a newer document if there is one, and returns whether it did. */
     boolean update(View view, List<Peer> others) throws IOException {
-        long before = current.serial();
+        String before = digest;
         String unacceptable = "";
         String reason = "";
         for (Peer peer : others) {
             Progress theirs = peer.progress();
+            replaceForeign(peer, view);
             if (theirs.serial() > 0
                     && theirs.serial() >= current.serial()
                     && !theirs.digest().equals(digest)) {
@@ -130,7 +131,27 @@ public final class Documents {
         }
         refused = unacceptable;
         obstacle = reason.isEmpty() ? restoreAdvice(others) : reason;
-        return current.serial() != before;
+        return !digest.equals(before);
+    }
+
+    /**
+     * A reused data directory may hold another cluster's document, whose serial number means nothing here. Only a peer's document
+     * replaces it with a lower number, because the key may hold an old one.
+     */
+    private void replaceForeign(Peer peer, View view) throws IOException {
+        Progress theirs = peer.progress();
+        if (current.cluster().equals(view.cluster())
+                || theirs.serial() == 0
+                || theirs.serial() > current.serial()
+                || theirs.digest().equals(digest)) {
+            return;
+        }
+        try {
+            SignedDeployment signed = SignedDeployment.parse(cluster.documentOf(peer));
+            adopt(trust.admitToRun(signed, view.cluster(), 0), store.get().movingTo(signed));
+        } catch (DeployException e) {
+            LOG.debug("ignored the deployment of {}: {}", peer.name(), e.reason());
+        }
     }
 
     private void readKey(View view, List<Peer> others) throws DeployException, IOException {
@@ -179,9 +200,13 @@ public final class Documents {
 
     private void accept(SignedDeployment signed, View view, Outcome outcome) throws DeployException, IOException {
         Deployment next = trust.admitToRun(signed, view.cluster(), current.serial());
-        store.save(store.get().accepting(signed, outcome));
-        stored = Json.write(signed);
-        digest = signed.digest();
+        adopt(next, store.get().accepting(signed, outcome));
+    }
+
+    private void adopt(Deployment next, LocalState state) throws IOException {
+        store.save(state);
+        stored = Json.write(state.signed());
+        digest = state.signed().digest();
         current = next;
         LOG.info("accepted deployment {}", next.serial());
     }

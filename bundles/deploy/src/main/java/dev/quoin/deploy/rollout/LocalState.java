@@ -55,6 +55,11 @@ public record LocalState(
         return new LocalState(next, known, "", joined, running, applied, intent.at(""), undo);
     }
 
+    /** Accepts the document of another cluster than the last one's, and forgets the earlier cluster's serial numbers. */
+    LocalState movingTo(SignedDeployment next) {
+        return new LocalState(next, Outcome.ROLLING, "", false, running, 0, intent.at(""), Undo.NONE);
+    }
+
     LocalState concluding(Outcome next, String reason) {
         return new LocalState(signed, next, reason, joined, running, applied, intent, undo);
     }

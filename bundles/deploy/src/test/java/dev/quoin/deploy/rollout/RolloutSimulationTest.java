@@ -1,5 +1,8 @@
 package dev.quoin.deploy.rollout;
 
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.ClusterReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.deploy.format.Artifact;
@@ -206,6 +209,41 @@ final class RolloutSimulationTest {
             cluster.publish(FIRST, FIRST);
             requireEnd(cluster, FIRST, Outcome.COMPLETE);
         }
+    }
+
+    /** Adds a member whose data directory has the last of several deployments of another cluster. */
+    private static void addReused(SimulatedCluster cluster, int deployments) {
+        SimulatedCluster other = new SimulatedCluster(1, 1);
+        other.name = "other";
+        other.settle();
+        for (int i = 0; i < deployments; i++) {
+            other.publish(SECOND, i == 0 ? Content.EMPTY : SECOND);
+            other.settle();
+        }
+        SimulatedMember reused = cluster.add("reused");
+        reused.save(other.any().get());
+        reused.inventory = other.any().inventory;
+    }
+
+    @Test
+    void aMemberWithAnotherClustersStateTakesThisClustersDeployment() {
+        for (int deployments = 1; deployments <= 2; deployments++) {
+            SimulatedCluster cluster = atFirst(1, 3);
+            addReused(cluster, deployments);
+            cluster.add("joiner");
+            requireEnd(cluster, FIRST, Outcome.COMPLETE);
+        }
+    }
+
+    @Test
+    void theFirstDeploymentIsNewerThanWhatAMemberKeptFromAnotherCluster() throws DeployException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3);
+        cluster.settle();
+        addReused(cluster, 2);
+        cluster.run(30_000);
+        List<Peer> peers = cluster.members.get(0).others(List.of());
+        ClusterReport report = new ClusterReport("c", SignedDeployment.NONE, Outcome.COMPLETE, "", "", peers, Map.of());
+        assertThat(report.nextSerial()).isEqualTo(3);
     }
 
     @Test

@@ -139,7 +139,7 @@ final class RolloutRun {
                 Deployment.FORMAT,
                 purpose,
                 report.cluster(),
-                report.signed().read().serial() + 1,
+                report.nextSerial(),
                 content,
                 previous,
                 engines.size() == 1 ? engines.get(0) : "",
