@@ -9,6 +9,6 @@ import java.util.Map;
  * @param engine its storage engine
  * @param originals the hash of the distribution's jar of each bundle
  * @param differences the differences that applying the deployment again would remove
- * @param notes the differences that a deployment leaves alone
+ * @param notes the differences that a deployment leaves alone, and what the deployed components wait for
  */
 public record Inspection(String engine, Map<String, String> originals, List<String> differences, List<String> notes) {}

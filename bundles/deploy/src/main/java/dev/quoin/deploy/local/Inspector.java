@@ -50,6 +50,7 @@ public record Inspector(
                             + " locally, and is not in the deployment");
                 }
             });
+            notes.addAll(waiting(managed.operations(), running));
             return new Inspection(
                     inventory.engine(),
                     originals,
@@ -58,6 +59,15 @@ public record Inspector(
         } catch (DeployException e) {
             return new Inspection("", Map.of(), List.of(e.reason()), List.of());
         }
+    }
+
+    /** A component that waits does not fail a rollout, since it may be optional, but its PID may also be misspelt. */
+    private static List<String> waiting(Operations operations, Content running) {
+        List<String> deployed = running.bundleNames();
+        return operations.bundles(false).stream()
+                .filter(bundle -> bundle.condition() == BundleState.Condition.WAITING && deployed.contains(bundle.name()))
+                .map(bundle -> "a component of " + bundle.name() + " is not running: " + bundle.reason())
+                .toList();
     }
 
     private List<String> differences(Inventory inventory, Content running) {

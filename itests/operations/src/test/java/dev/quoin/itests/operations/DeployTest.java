@@ -106,6 +106,16 @@ final class DeployTest {
     }
 
     @Test
+    void saysWhatADeployedComponentWaitsFor() throws IOException {
+        try (Server member = alone("data").startReady()) {
+            String waiting = "waiting for the configuration com.example.rule";
+            assertThat(deployer.succeeds("apply", deployer.text("bundles: " + rule))).contains(waiting);
+            assertThat(deployer.succeeds("apply", file)).doesNotContain(waiting);
+            requireFiltered(member);
+        }
+    }
+
+    @Test
     void updatesTheBundlesThatCarryOutTheRolloutAndBringsAnEngine() throws IOException {
         try (Server member = alone("data").startReady()) {
             deployer.succeeds("apply", file);

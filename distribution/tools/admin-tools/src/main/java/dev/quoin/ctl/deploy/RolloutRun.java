@@ -68,6 +68,7 @@ final class RolloutRun {
         requireAllMembers(report);
         if (same && new StatusText(report).isConverged()) {
             say("Nothing to change: the members run this file.");
+            sayNotes(report);
             return;
         }
         roll(report, next(report, Deployment.Purpose.APPLY, content, inForce), file.jars());
@@ -238,6 +239,7 @@ final class RolloutRun {
                     }
                 }
                 if (hasEnded(report, serial)) {
+                    sayNotes(client.status(true));
                     return;
                 }
             } else if (report.signed().read().serial() >= serial) {
@@ -274,6 +276,15 @@ final class RolloutRun {
                 + report.members().stream().filter(status::isSettled).count() + " of "
                 + report.members().size() + " members.");
         return true;
+    }
+
+    private void sayNotes(ClusterReport report) {
+        for (Peer member : report.members()) {
+            Inspection inspection = report.inspections().get(member.id());
+            if (inspection != null) {
+                inspection.notes().forEach(note -> say("Warning: " + member.name() + ": " + note));
+            }
+        }
     }
 
     private static boolean mayCatchUp(Peer member) {
