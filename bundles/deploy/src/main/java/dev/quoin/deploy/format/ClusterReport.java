@@ -21,7 +21,8 @@ public record ClusterReport(
         Map<String, Inspection> inspections) {
     /** Returns a serial number that every member accepts, even one whose own document the others refuse. */
     public long nextSerial() throws DeployException {
-        List<String> refused = members.stream().map(member -> member.progress().refused()).toList();
+        List<String> refused =
+                members.stream().map(member -> member.progress().refused()).toList();
         long highest = members.stream()
                 .map(Peer::progress)
                 .filter(progress -> refused.contains(progress.digest()))

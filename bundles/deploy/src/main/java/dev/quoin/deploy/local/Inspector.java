@@ -65,7 +65,8 @@ public record Inspector(
     private static List<String> waiting(Operations operations, Content running) {
         List<String> deployed = running.bundleNames();
         return operations.bundles(false).stream()
-                .filter(bundle -> bundle.condition() == BundleState.Condition.WAITING && deployed.contains(bundle.name()))
+                .filter(bundle ->
+                        bundle.condition() == BundleState.Condition.WAITING && deployed.contains(bundle.name()))
                 .map(bundle -> "a component of " + bundle.name() + " is not running: " + bundle.reason())
                 .toList();
     }

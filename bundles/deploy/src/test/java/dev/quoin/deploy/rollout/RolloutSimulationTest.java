@@ -1,15 +1,15 @@
 package dev.quoin.deploy.rollout;
 
-import dev.quoin.deploy.format.DeployException;
-import dev.quoin.deploy.format.Peer;
-import dev.quoin.deploy.format.ClusterReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.ClusterReport;
 import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
 import dev.quoin.deploy.format.SignedDeployment;

@@ -61,7 +61,8 @@ final class Comparison {
         Map<String, List<String>> holders = new TreeMap<>();
         for (ClusterMember member : members) {
             report(member.id()).section(section).forEach((plugin, state) -> {
-                boolean inForce = !state.startsWith("idle") && !state.equals("waiting") && !plugin.equals(DEPLOYMENT_GATE);
+                boolean inForce =
+                        !state.startsWith("idle") && !state.equals("waiting") && !plugin.equals(DEPLOYMENT_GATE);
                 if (inForce && own.keySet().stream().noneMatch(mine -> same(mine, plugin))) {
                     holders.computeIfAbsent(plugin, key -> new ArrayList<>()).add(name(member));
                 }

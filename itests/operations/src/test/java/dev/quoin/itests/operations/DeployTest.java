@@ -109,7 +109,8 @@ final class DeployTest {
     void saysWhatADeployedComponentWaitsFor() throws IOException {
         try (Server member = alone("data").startReady()) {
             String waiting = "waiting for the configuration com.example.rule";
-            assertThat(deployer.succeeds("apply", deployer.text("bundles: " + rule))).contains(waiting);
+            assertThat(deployer.succeeds("apply", deployer.text("bundles: " + rule)))
+                    .contains(waiting);
             assertThat(deployer.succeeds("apply", file)).doesNotContain(waiting);
             requireFiltered(member);
         }
