@@ -53,8 +53,12 @@ public final class Candidates {
 
     /** Verifies a document, and permits its jars. */
     Deployment offer(SignedDeployment signed) throws DeployException, IOException {
-        Deployment deployment = trust.admit(
-                signed, cluster.view().cluster(), documents.current().serial());
+        Deployment deployment = trust.admit(signed, cluster.view().cluster(), 0);
+        long accepted = documents.current().serial();
+        if (deployment.serial() <= accepted) {
+            throw new DeployException("another rollout came first: the member has accepted deployment " + accepted
+                    + "; see 'quoin deploy status', and repeat the command when that has ended");
+        }
         remember(offered, signed.digest(), deployment);
         return deployment;
     }
