@@ -23,7 +23,7 @@ final class Comparison {
     /** The value that {@code operations} reports for a running bundle of the release. Such rows are shown only if they differ. */
     private static final String STANDARD = "standard";
 
-    /** A member that waits for its deployment lists this bundle as a missing filter. No other member needs that filter. */
+    /** A member that waits for its deployment lists this bundle as a missing filter. It serves no request, and no other member needs that filter. */
     private static final String DEPLOYMENT_GATE = "dev.quoin.deploy";
 
     private final List<ClusterMember> members;
@@ -55,7 +55,7 @@ final class Comparison {
 
     private List<String> missing(long id, String section, String kind, String effect) {
         Map<String, String> own = report(id).sections().get(section);
-        if (own == null) {
+        if (own == null || own.containsKey(DEPLOYMENT_GATE)) {
             return List.of();
         }
         Map<String, List<String>> holders = new TreeMap<>();

@@ -74,6 +74,17 @@ class StatusMonitorTest {
     }
 
     @Test
+    void aMemberThatWaitsForItsDeploymentIsNotSaidToServeWithoutAFilter() {
+        filters.add(new FilterState("dev.quoin.deploy", "", false, FilterState.Condition.MISSING, "", 0, 0, 0));
+        add(2, path -> withFilter(2, "active"));
+        executors.pass(POLL);
+        assertThat(monitor.problems()).isEmpty();
+
+        filters.clear();
+        assertThat(monitor.problems()).hasSize(1);
+    }
+
+    @Test
     void theWarningOutlastsAnOutageButNotTheRemovalOfTheOtherMember() {
         add(2, path -> withFilter(2, "active"));
         executors.pass(POLL);
