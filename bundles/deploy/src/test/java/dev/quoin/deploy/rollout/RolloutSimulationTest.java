@@ -116,7 +116,7 @@ final class RolloutSimulationTest {
             cluster.document = forgeries.get(cluster.random.nextInt(forgeries.size()));
             cluster.write(new Rollout(
                     cluster.members.get(0).get().signed().digest(),
-                    Outcome.values()[cluster.random.nextInt(3)],
+                    List.of(Outcome.values()).get(cluster.random.nextInt(3)),
                     cluster.any().id));
             cluster.run(1_000);
         }
