@@ -46,7 +46,10 @@ class NothingLeftTest {
         for (URI url : urls) {
             new ServerSocket(url.getPort(), 1, InetAddress.getLoopbackAddress()).close();
         }
+        // The JVM keeps the jars of its class path open, and quoin-embedded is among them.
+        String classPath = System.getProperty("java.class.path");
         assertThat(openFiles())
+                .filteredOn(file -> !classPath.contains(file))
                 .noneMatch(
                         file -> file.contains("quoin-") && filesBefore.stream().noneMatch(file::startsWith));
         assertThat(paths).noneMatch(path -> Files.exists(Path.of(path)));
