@@ -107,11 +107,11 @@ final class KarafHost implements AutoCloseable {
         return new HostTraffic(urls);
     }
 
-    /** Camel listens to all services. With a dynamic import of {@code *}, Felix would wire this bundle to each one's API. */
+    /** Camel listens to all services. The dynamic import is the one that Karaf gives to a Blueprint file in {@code deploy/}. */
     private URI camelRoutes(List<String> urls) throws IOException {
         String headers = """
                 Bundle-Activator: %s
-                DynamicImport-Package: org.apache.camel,org.apache.camel.*,org.osgi.framework
+                DynamicImport-Package: *
                 Route-gson: netty-http:%s
                 Route-jackson: netty-http:%s?nativeTransport=true""".formatted(CamelRoutes.class.getName(), urls.get(0), urls.get(1));
         return bundle("host.routes", headers, CamelRoutes.class);
