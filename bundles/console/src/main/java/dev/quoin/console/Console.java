@@ -43,6 +43,7 @@ final class Console implements AutoCloseable {
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
     private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment", "api/kubernetes", "api/leader");
 
+    private final MemberCalls calls;
     private final MemberProbe probe;
     private final LeaderTransfer transfer;
     private final History history;
@@ -55,7 +56,7 @@ final class Console implements AutoCloseable {
             });
 
     Console(Supplier<@Nullable ClientTls> tls, History history) {
-        MemberCalls calls = new MemberCalls(tls);
+        this.calls = new MemberCalls(tls);
         this.probe = new MemberProbe(calls);
         this.transfer = new LeaderTransfer(calls);
         this.history = history;
@@ -221,5 +222,6 @@ final class Console implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdown();
+        calls.close();
     }
 }

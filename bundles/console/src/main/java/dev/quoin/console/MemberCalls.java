@@ -14,12 +14,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** HTTP requests to the members' advertised client URLs. Over TLS, this member presents its certificate. */
-final class MemberCalls {
+final class MemberCalls implements AutoCloseable {
 
     private static final int BODY_BYTES_MAX = 4 << 20;
 
@@ -31,6 +33,13 @@ final class MemberCalls {
     }
 
     private final Supplier<@Nullable ClientTls> tls;
+    /** The client's default executor cannot be shut down. The console's own threads bound the calls that need one of these. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "console-http");
+        thread.setDaemon(true);
+        return thread;
+    });
+
     private @Nullable HttpClient http;
 
     MemberCalls(Supplier<@Nullable ClientTls> tls) {
@@ -90,10 +99,17 @@ final class MemberCalls {
     private synchronized HttpClient http(@Nullable ClientTls needed) throws IOException {
         SSLContext context = needed == null ? null : needed.context();
         if (http == null || (context != null && !context.equals(http.sslContext()))) {
-            HttpClient.Builder builder =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY);
+            HttpClient.Builder builder = HttpClient.newBuilder()
+                    .executor(threads)
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .proxy(HttpClient.Builder.NO_PROXY);
             http = (context == null ? builder : builder.sslContext(context)).build();
         }
         return http;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
     }
 }

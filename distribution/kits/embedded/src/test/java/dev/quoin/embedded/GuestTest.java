@@ -70,6 +70,18 @@ class GuestTest {
 
     @Test
     @Tag("long")
+    void theConsoleLeavesNoThread() throws Exception {
+        try (EmbeddedMember member = host.member("a").flags("--enable-console").start()) {
+            await(member.ready());
+            Await.until(
+                    "the console's list of members",
+                    () -> Host.get(member, "/console/api/members").contains(" 200 "));
+        }
+        assertThat(memberLoaders()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
     void theClassesOfAClosedMemberAreUnloaded() throws Exception {
         EmbeddedMember member = host.member("a").start();
         WeakReference<ClassLoader> loader;

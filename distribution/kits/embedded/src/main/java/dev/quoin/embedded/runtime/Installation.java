@@ -122,6 +122,11 @@ public final class Installation implements AutoCloseable {
             if (left.isEmpty() || System.nanoTime() - end >= 0) {
                 return left.stream().map(Thread::getName).toList();
             }
+            // Java 17 cannot close an HttpClient, such as the console's, but its selector thread ends when it is
+            // interrupted.
+            left.stream()
+                    .filter(thread -> thread.getName().matches("HttpClient-\\d+-SelectorManager"))
+                    .forEach(Thread::interrupt);
             for (Thread thread : left) {
                 TimeUnit.NANOSECONDS.timedJoin(thread, end - System.nanoTime());
             }
