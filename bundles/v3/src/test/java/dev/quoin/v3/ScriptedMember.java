@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A member that answers as the test says. */
@@ -53,6 +54,7 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     volatile long loginMillisLeft = Long.MAX_VALUE;
     volatile WatchListener listener;
     volatile Runnable stopped;
+    final CountDownLatch watchOpened = new CountDownLatch(1);
 
     private final Map<String, Script<Object, Object>> scripts = new ConcurrentHashMap<>();
     private final Set<Long> ids = new HashSet<>();
@@ -132,6 +134,7 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
         }
         listener = taker;
         stopped = whenStopped;
+        watchOpened.countDown();
         return this;
     }
 

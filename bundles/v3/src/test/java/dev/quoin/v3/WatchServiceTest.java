@@ -40,10 +40,12 @@ class WatchServiceTest {
     private StreamObserver<WatchRequest> requests;
 
     @BeforeEach
-    void open() throws IOException {
+    void open() throws IOException, InterruptedException {
         slot.set(member);
         loopback = new Loopback(service);
         requests = WatchGrpc.newStub(loopback.channel()).watch(answers);
+        // Calls that wait for the connection start in any order, and the member keeps only the last stream's listener.
+        assertThat(member.watchOpened.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @AfterEach
