@@ -80,7 +80,7 @@ final class RestartTest {
                 // It ends by itself, whatever the writers do.
                 assertTimeoutPreemptively(Client.PATIENCE, () -> framework.stop(bundle), "stop of " + bundle);
                 writers.awaitRefusal(missing(bundle));
-                threads.awaitNoneBut(NOT_THE_MEMBERS);
+                awaitEndOfThreads(bundle);
                 framework.start(bundle);
             }
             writers.awaitMore(WRITES_BETWEEN);
@@ -97,6 +97,12 @@ final class RestartTest {
         }
         assertThat(client.states()).isEqualTo(before);
         assertThat(framework.failures()).isEmpty();
+    }
+
+    /** The status monitor outlives a member, but not the bundle {@code server}. */
+    private void awaitEndOfThreads(String stopped) {
+        Stream<String> monitor = stopped.equals("server") ? Stream.empty() : Stream.of("quoin-status");
+        threads.awaitNoneBut(Stream.concat(Stream.of(NOT_THE_MEMBERS), monitor).toArray(String[]::new));
     }
 
     /** What a writer is told while a bundle is stopped. */
@@ -129,7 +135,7 @@ final class RestartTest {
             LockSupport.parkNanos(random.nextLong(START_NANOS));
             String other = bundles.get(random.nextInt(bundles.size()));
             framework.stop(other);
-            threads.awaitNoneBut(NOT_THE_MEMBERS);
+            awaitEndOfThreads(other);
             framework.start(other);
             assertThat(framework.failures())
                     .as("seed %d, round %d: %s, then %s", SEED, round, bundle, other)
