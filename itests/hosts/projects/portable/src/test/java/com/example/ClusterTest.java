@@ -92,9 +92,8 @@ class ClusterTest {
         return client.range(Keys.rangeOfPrefix(Keys.of(prefix)).build()).get().getCount();
     }
 
-    /** The first request loads gRPC in the client and in the member, which is slow under Wine. */
     private static ClientBuilder builder(Member member) {
-        return Client.builder().endpoints(member.clientUrl().toString()).requestTimeout(Duration.ofMinutes(2));
+        return Client.builder().endpoints(member.clientUrl().toString());
     }
 
     private static Client plain(Member member) {
