@@ -21,13 +21,15 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            String cpus = group.equals("--production") ? Options.BOTH_CPUS : options.serverCpus;
+            String cpus =
+                    group.equals("--production") || group.equals("--store") ? Options.BOTH_CPUS : options.serverCpus;
             Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
                     + options.scale + ", beside etcd " + pair.version());
             switch (group) {
                 case "--production" -> new ProductionRows(pair).run();
                 case "--member" -> new MemberRows(pair).run();
                 case "--large" -> new LargeRows(pair).largeValues();
+                case "--store" -> StoreRows.run(pair);
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--swaps" -> new SwapRows(pair).run();
                 case "--rollout" -> new RolloutRows(pair).run();

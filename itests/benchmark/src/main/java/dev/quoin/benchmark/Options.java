@@ -26,6 +26,9 @@ final class Options {
     @Nullable
     Path chart;
 
+    long storeKeys = 300_000;
+    int storeValueBytes = 4_000;
+    boolean quoinAlone;
     boolean smoke;
     int leaderKills = 40;
     private Pattern only = Pattern.compile("");
@@ -42,6 +45,7 @@ final class Options {
                         "--proxies",
                         "--starts",
                         "--large",
+                        "--store",
                         "--limits",
                         "--swaps",
                         "--rollout",
@@ -52,6 +56,9 @@ final class Options {
                 }
                 case "--etcd" -> options.etcd = Path.of(value).toAbsolutePath();
                 case "--chart" -> options.chart = Path.of(value);
+                case "--keys" -> options.storeKeys = Long.parseLong(value);
+                case "--value-bytes" -> options.storeValueBytes = Integer.parseInt(value);
+                case "--quoin-alone" -> options.quoinAlone = true;
                 case "--rounds" -> options.rounds = Integer.parseInt(value);
                 case "--scale" -> options.scale = Double.parseDouble(value);
                 case "--server-cpus" -> options.serverCpus = value;
@@ -105,6 +112,8 @@ final class Options {
                                 where KUBE_APISERVER names one
               --member          requests to one member; the v2 rows compare with /usr/bin/etcd
               --large           values of 10 kB and 1 MB, and a list of 100 MB
+              --store           1.2 GB of objects like those of Kubernetes, once, on both processors: lists and maintenance beside 300
+                                watched updates a second, restarts, a new member and a restore
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --cluster         three members of each
@@ -119,6 +128,9 @@ final class Options {
             Options:
               --etcd=FILE       the baseline (3.7, from itests/compat/peers/build); may be another Quoin's bin/etcd
               --chart=FILE      where --production writes an SVG of the throughput over the puts served
+              --keys=N          the keys of --store (300000)
+              --value-bytes=N   the mean size of their values (4000)
+              --quoin-alone     --store leaves etcd out, to show how Quoin's figures grow with the data
               --only=REGEX      only the rows in whose name REGEX is found
               --rounds=N        rounds of each row (3)
               --scale=X         times as many requests (1)

@@ -19,6 +19,9 @@ import org.awaitility.core.TerminalFailureException;
 /** A {@link Server} that is bound to its processors and measured from outside. */
 final class ServerProcess implements AutoCloseable {
 
+    /** The longest wait for one step, such as a start with a store of 8 GB. */
+    static final Duration STEP_LIMIT = Duration.ofMinutes(20);
+
     private static final double TICKS_PER_SECOND = 100;
     private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(5);
     private static final int LINES = 20;
@@ -87,6 +90,7 @@ final class ServerProcess implements AutoCloseable {
     private void awaitLine(String line) throws IOException {
         try {
             Await.that(line)
+                    .atMost(STEP_LIMIT)
                     .pollInterval(READY_POLL_INTERVAL)
                     .failFast(server::hasExited)
                     .until(() -> server.log().contains(line));
