@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -41,8 +42,9 @@ final class ServiceEventFilter implements EventListenerHook, BundleActivator {
     public void event(ServiceEvent event, Map<BundleContext, Collection<ListenerInfo>> listeners) {
         Bundle provider = event.getServiceReference().getBundle();
         List<String> types = List.of((String[]) event.getServiceReference().getProperty(Constants.OBJECTCLASS));
-        boolean ours = (provider != null && isOurs(String.valueOf(provider.getSymbolicName())))
-                || types.stream().anyMatch(ServiceEventFilter::isOurs);
+        // A plugin's service counts too if its interface comes from Quoin, as a BindableService does.
+        boolean ours = provider != null
+                && (isOurs(provider) || exporters(provider, types).anyMatch(ServiceEventFilter::isOurs));
         if (!ours) {
             return;
         }
@@ -52,8 +54,10 @@ final class ServiceEventFilter implements EventListenerHook, BundleActivator {
         }
     }
 
-    private static boolean isOurs(String name) {
-        return REMOVED_WITH_QUOIN.matcher(name).lookingAt();
+    private static boolean isOurs(Bundle bundle) {
+        return REMOVED_WITH_QUOIN
+                .matcher(String.valueOf(bundle.getSymbolicName()))
+                .lookingAt();
     }
 
     private static boolean wouldBeWired(BundleContext listener, List<String> types) {
@@ -64,17 +68,24 @@ final class ServiceEventFilter implements EventListenerHook, BundleActivator {
             return false;
         }
         String dynamic = bundle.getHeaders("").get(Constants.DYNAMICIMPORT_PACKAGE);
-        if (dynamic == null || !ANY_PACKAGE.matcher(dynamic).find()) {
-            return false;
-        }
+        return dynamic != null
+                && ANY_PACKAGE.matcher(dynamic).find()
+                && exporters(bundle, types).findAny().isEmpty();
+    }
+
+    /** Returns the bundles from which a bundle imports the packages of these types. */
+    private static Stream<Bundle> exporters(Bundle bundle, List<String> types) {
         BundleWiring wiring = bundle.adapt(BundleWiring.class);
         List<BundleWire> wires = wiring == null ? null : wiring.getRequiredWires(PACKAGE_NAMESPACE);
         List<String> packages = types.stream()
                 .map(type -> type.substring(0, Math.max(0, type.lastIndexOf('.'))))
                 .toList();
-        return wires != null
-                && wires.stream()
-                        .noneMatch(wire -> packages.contains(String.valueOf(
-                                wire.getCapability().getAttributes().get(PACKAGE_NAMESPACE))));
+        if (wires == null) {
+            return Stream.empty();
+        }
+        return wires.stream()
+                .filter(wire -> packages.contains(
+                        String.valueOf(wire.getCapability().getAttributes().get(PACKAGE_NAMESPACE))))
+                .map(wire -> wire.getProvider().getBundle());
     }
 }
