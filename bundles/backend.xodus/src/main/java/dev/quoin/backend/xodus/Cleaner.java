@@ -1,24 +1,27 @@
 package dev.quoin.backend.xodus;
 
+import dev.quoin.api.jvm.MemberJvm;
 import java.io.File;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import jetbrains.exodus.core.execution.Job;
+import jetbrains.exodus.core.execution.JobProcessor;
 import jetbrains.exodus.env.EnvironmentImpl;
-import jetbrains.exodus.gc.GarbageCollector;
+import jetbrains.exodus.gc.UtilizationProfile;
 
 /**
- * Decides when Xodus's cleaner runs: whenever too little of the log is live, unless an old snapshot keeps it from deleting the
- * files that it has copied.
+ * Decides when files are cleaned: whenever too little of the log is live, unless an old snapshot would prevent the deletion of
+ * the files that were copied. It replaces Xodus's own cleaning job, which has no limit on the heap, and runs on that job's thread.
  *
- * <p>It calls two of Xodus's internal methods, because {@code Environment.gc()} waits for a later commit, which an idle store does
- * not make. Review them when the version of Xodus changes.
+ * <p>This class and {@link FileCleaning} call internal methods of Xodus. Review them when the version of Xodus changes.
  */
 final class Cleaner {
 
     /** Share of live bytes below which files are rewritten. With Xodus's own records, the log stays below twice the data. */
-    static final int LIVE_PERCENT_MIN = 75;
+    private static final int LIVE_PERCENT_MIN = 75;
 
     /** How long the cleaner may keep one commit waiting: about this and the copying of one file. */
-    static final int STEP_MILLIS = 20;
+    private static final int STEP_MILLIS = 20;
 
     /** The same below {@link #LIVE_PERCENT_BEHIND}: it takes turns with the commits, and must outrun them. */
     private static final int STEP_MILLIS_BEHIND = 200;
@@ -28,8 +31,14 @@ final class Cleaner {
     /** More than a long step copies. */
     private static final long FREE_BYTES_FOR_LONG_STEPS = 1L << 30;
 
-    /** The lowest setting, at which Xodus finds next to nothing to clean. */
-    private static final int LIVE_PERCENT_PAUSED = 1;
+    /** The heap for one step. The minimum holds a file of large values. */
+    private static final long STEP_HEAP_BYTES = Math.max(12L << 20, MemberJvm.heapBytes() / 12);
+
+    /** How long one run of steps lasts, and the rest after it. Files are deleted between two runs. */
+    private static final int RUN_MILLIS = 50;
+
+    /** The rest after a run that failed or found nothing more to clean. */
+    private static final int IDLE_MILLIS = 1_000;
 
     /** Growth of the log since the oldest snapshot at which the cleaner pauses. */
     private static final long PINNED_BYTES_MAX = 32L << 20;
@@ -42,23 +51,46 @@ final class Cleaner {
 
     private final EnvironmentImpl environment;
     private final LongSupplier oldestSnapshotEnd;
+    private final UtilizationProfile utilization;
+    private final JobProcessor thread;
+    private final FileCleaning files;
+    private final Job job = new Job() {
+        @Override
+        protected void execute() {
+            runAndSchedule();
+        }
+    };
+
     private volatile boolean paused;
+    private volatile boolean stopped;
     private long batchesSinceEstimate;
 
     /** @param oldestSnapshotEnd the log address at which the oldest open snapshot ends; {@link Long#MAX_VALUE} for none */
     Cleaner(EnvironmentImpl environment, LongSupplier oldestSnapshotEnd) {
         this.environment = environment;
         this.oldestSnapshotEnd = oldestSnapshotEnd;
+        this.utilization = environment.getGC().getUtilizationProfile();
+        this.thread = environment.getGC().getCleanerJobProcessor();
+        this.files = new FileCleaning(environment, STEP_HEAP_BYTES);
     }
 
-    /** Has the pause checked before each run of the cleaner, too. */
-    void attach() {
-        environment.executeBeforeGc(this::pauseOrResume);
+    void start() {
+        environment.suspendGC();
+        environment.getEnvironmentConfig().setGcMinUtilization(LIVE_PERCENT_MIN);
+        thread.queue(job);
+    }
+
+    /** Waits for the current step, after which none begins. */
+    void stop() {
+        stopped = true;
+        synchronized (this) {
+            paused = false;
+        }
     }
 
     /** Starts the cleaner if it has work, without its usual rest between two runs. Does not wait for it. */
     void wake() {
-        environment.getGC().getUtilizationProfile().estimateTotalBytes$xodus_environment();
+        utilization.estimateTotalBytes$xodus_environment();
         startIfDue();
     }
 
@@ -76,35 +108,52 @@ final class Cleaner {
         }
     }
 
-    private void startIfDue() {
-        GarbageCollector cleaner = environment.getGC();
-        if (livePercent() < LIVE_PERCENT_MIN && pauseOrResume()) {
-            // Xodus times the rest by the wall clock, which may have been set back.
-            cleaner.setLastInvocationTime(0);
-            cleaner.getCleaner$xodus_environment().queueCleaningJob();
-        }
-    }
-
-    private int livePercent() {
-        return environment.getGC().getUtilizationProfile().totalUtilizationPercent();
-    }
-
     /** Ends a pause if its reason has passed. Any thread. */
     void resume() {
         if (paused) {
-            wake();
+            startIfDue();
         }
     }
 
-    /** Returns whether the cleaner may run. */
-    private synchronized boolean pauseOrResume() {
-        long pinned = environment.getLog().getHighAddress() - oldestSnapshotEnd.getAsLong();
+    private void startIfDue() {
+        if (utilization.totalUtilizationPercent() < LIVE_PERCENT_MIN) {
+            thread.queue(job);
+        }
+    }
+
+    private synchronized void runAndSchedule() {
+        int rest = IDLE_MILLIS;
+        try {
+            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS);
+            while (!stopped && step()) {
+                if (System.nanoTime() - end >= 0) {
+                    rest = RUN_MILLIS;
+                    break;
+                }
+            }
+        } finally {
+            if (!stopped) {
+                thread.queueIn(job, rest);
+            }
+        }
+    }
+
+    /** Returns whether there was anything to clean. */
+    private boolean step() {
+        int livePercent = utilization.totalUtilizationPercent();
+        if (livePercent >= LIVE_PERCENT_MIN) {
+            return false;
+        }
         long free = new File(environment.getLocation()).getUsableSpace();
-        boolean runs = pinned <= Math.min(PINNED_BYTES_MAX, free / PINNED_SHARE_OF_FREE);
-        environment.getEnvironmentConfig().setGcMinUtilization(runs ? LIVE_PERCENT_MIN : LIVE_PERCENT_PAUSED);
-        boolean behind = livePercent() < LIVE_PERCENT_BEHIND && free >= FREE_BYTES_FOR_LONG_STEPS;
+        long pinned = environment.getLog().getHighAddress() - oldestSnapshotEnd.getAsLong();
+        paused = pinned > Math.min(PINNED_BYTES_MAX, free / PINNED_SHARE_OF_FREE);
+        boolean behind = livePercent < LIVE_PERCENT_BEHIND && free >= FREE_BYTES_FOR_LONG_STEPS;
         environment.getEnvironmentConfig().setGcTransactionTimeout(behind ? STEP_MILLIS_BEHIND : STEP_MILLIS);
-        paused = !runs;
-        return runs;
+        if (paused || !files.cleanNext()) {
+            return false;
+        }
+        // The next commit saves how full each file is.
+        utilization.setDirty(true);
+        return true;
     }
 }

@@ -15,7 +15,7 @@ package dev.quoin.backend.xodus;
  */
 final class TrieNode {
 
-    private static final int FIRST_TYPE = 0x80 + 12;
+    private static final int FIRST_TYPE = 12;
     private static final int PREFIX = 1;
     private static final int VALUE = 2;
     private static final int CHILDREN = 4;
@@ -39,10 +39,11 @@ final class TrieNode {
     TrieNode(LogBuffer log, long address, long committed) {
         this.address = address;
         log.seek(address, committed);
-        int flags = log.nextByte() - FIRST_TYPE;
-        if (flags < 0 || flags >= 2 * BACK_REFERENCE) {
+        int type = log.nextByte() - 0x80;
+        if (!isNode(type)) {
             throw LogBuffer.malformed(address);
         }
+        int flags = type - FIRST_TYPE;
         log.nextNumber();
         log.limit(log.nextNumber());
         if ((flags & ROOT) != 0) {
@@ -65,6 +66,19 @@ final class TrieNode {
         if (!log.atLimit()) {
             throw LogBuffer.malformed(address);
         }
+    }
+
+    /** Returns whether a record of this type is a node of a trie. */
+    static boolean isNode(int type) {
+        return type >= FIRST_TYPE && type < FIRST_TYPE + 2 * BACK_REFERENCE;
+    }
+
+    static boolean isRoot(int type) {
+        return isNode(type) && ((type - FIRST_TYPE) & ROOT) != 0;
+    }
+
+    static boolean hasBackReference(int type) {
+        return isRoot(type) && ((type - FIRST_TYPE) & BACK_REFERENCE) != 0;
     }
 
     /** Reads the value, which must exist. */

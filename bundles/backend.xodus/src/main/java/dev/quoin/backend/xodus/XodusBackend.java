@@ -78,7 +78,7 @@ final class XodusBackend implements Backend {
         this.cleaner = new Cleaner(
                 environment,
                 () -> snapshots.stream().mapToLong(XodusSnapshot::end).min().orElse(Long.MAX_VALUE));
-        cleaner.attach();
+        cleaner.start();
     }
 
     static XodusBackend open(Path directory, Function<LogFileReader, LogFileWriter> writing) throws BackendException {
@@ -274,6 +274,7 @@ final class XodusBackend implements Backend {
             open.close();
         }
         closed = true;
+        cleaner.stop();
         try {
             if (writer.writeFailed()) {
                 failed = true;

@@ -13,11 +13,14 @@ final class XodusSettings {
 
     private static final int CLEANER_ACQUIRE_MILLIS = 1_000;
 
-    /** As far in the past as can be, so that a wall clock that is set back does not put the cleaner off. */
+    /** As far in the past as can be, so that a wall clock that is set back does not delay a recount. */
     private static final int CLEANER_START_MILLIS = Integer.MIN_VALUE;
 
-    /** How long one run lasts. Files are deleted between two runs. */
-    private static final int CLEANER_PERIOD_MILLIS = 50;
+    /** How often Xodus's own cleaning job finds that it is suspended. {@link Cleaner} replaces it. */
+    private static final int CLEANER_PERIOD_MILLIS = 60_000;
+
+    /** The lowest setting, at which that job finds next to nothing to clean before it is suspended. */
+    private static final int LIVE_PERCENT_AT_START = 1;
 
     /** Xodus deletes a file only after the transactions that began before it was cleaned. */
     private static final int DELETION_DELAY_MILLIS = 0;
@@ -52,8 +55,7 @@ final class XodusSettings {
                 .setGcEnabled(true)
                 .setSetting(EnvironmentConfig.GC_START_IN, CLEANER_START_MILLIS)
                 .setGcRunPeriod(CLEANER_PERIOD_MILLIS)
-                .setGcMinUtilization(Cleaner.LIVE_PERCENT_MIN)
-                .setGcTransactionTimeout(Cleaner.STEP_MILLIS)
+                .setGcMinUtilization(LIVE_PERCENT_AT_START)
                 .setGcTransactionAcquireTimeout(CLEANER_ACQUIRE_MILLIS)
                 .setGcFilesDeletionDelay(DELETION_DELAY_MILLIS)
                 .setGcUtilizationFromScratch(recount)

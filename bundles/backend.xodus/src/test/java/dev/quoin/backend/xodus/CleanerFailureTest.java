@@ -66,7 +66,7 @@ class CleanerFailureTest {
 
     @Test
     void theCleanerGoesOnAfterAFailedReadInItsScan() throws BackendException {
-        assertSurvivesFailedReadIn("cleanSingleFile");
+        assertSurvivesFailedReadIn("readCommit");
     }
 
     /** The commit reads the live values again only if a file is larger than the cache. */

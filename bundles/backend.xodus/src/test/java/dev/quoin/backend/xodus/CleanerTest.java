@@ -46,6 +46,24 @@ class CleanerTest {
         }
     }
 
+    @Test
+    void findsTheDeletionsInAStoreOfManyFilesAfterAFewBatches(@TempDir Path root) throws BackendException {
+        int files = 400;
+        new StoreProperties(16, true).write(root);
+        try (Backend backend = XodusBackend.open(root, UnsyncedWriter::new)) {
+            ContractBatch deletions = new ContractBatch();
+            for (int i = 0; i < files; i++) {
+                backend.apply(new ContractBatch().append(Bucket.KEY, key(i), new byte[15 << 10]), Durability.BUFFERED);
+                deletions.delete(Bucket.KEY, key(i));
+            }
+            backend.apply(deletions, Durability.BUFFERED);
+            for (int i = 0; i < 9; i++) {
+                backend.apply(new ContractBatch().put(Bucket.META, key(0), key(i)), Durability.BUFFERED);
+            }
+            await().forever().until(() -> backend.sizeOnDisk() < MIB);
+        }
+    }
+
     private static byte[] key(int number) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
