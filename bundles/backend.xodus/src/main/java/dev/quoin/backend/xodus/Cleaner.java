@@ -1,8 +1,12 @@
 package dev.quoin.backend.xodus;
 
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.jvm.MemberJvm;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import jetbrains.exodus.core.execution.Job;
 import jetbrains.exodus.core.execution.JobProcessor;
@@ -31,7 +35,7 @@ final class Cleaner {
     /** More than a long step copies. */
     private static final long FREE_BYTES_FOR_LONG_STEPS = 1L << 30;
 
-    /** The heap for one step. The minimum holds a file of large values. */
+    /** The heap for one transaction of a step. The minimum holds a file of large values. */
     private static final long STEP_HEAP_BYTES = Math.max(12L << 20, MemberJvm.heapBytes() / 12);
 
     /** How long one run of steps lasts, and the rest after it. Files are deleted between two runs. */
@@ -51,6 +55,7 @@ final class Cleaner {
 
     private final EnvironmentImpl environment;
     private final LongSupplier oldestSnapshotEnd;
+    private final BooleanSupplier writeFailed;
     private final UtilizationProfile utilization;
     private final JobProcessor thread;
     private final FileCleaning files;
@@ -61,14 +66,18 @@ final class Cleaner {
         }
     };
 
+    /** Held for a batch, and for all transactions of a step while the cleaner is behind. It is fair, so they alternate. */
+    private final Lock turn = new ReentrantLock(true);
+
     private volatile boolean paused;
     private volatile boolean stopped;
     private long batchesSinceEstimate;
 
     /** @param oldestSnapshotEnd the log address at which the oldest open snapshot ends; {@link Long#MAX_VALUE} for none */
-    Cleaner(EnvironmentImpl environment, LongSupplier oldestSnapshotEnd) {
+    Cleaner(EnvironmentImpl environment, LongSupplier oldestSnapshotEnd, BooleanSupplier writeFailed) {
         this.environment = environment;
         this.oldestSnapshotEnd = oldestSnapshotEnd;
+        this.writeFailed = writeFailed;
         this.utilization = environment.getGC().getUtilizationProfile();
         this.thread = environment.getGC().getCleanerJobProcessor();
         this.files = new FileCleaning(environment, STEP_HEAP_BYTES);
@@ -94,11 +103,26 @@ final class Cleaner {
         startIfDue();
     }
 
+    /** Runs the transaction of a batch between two steps. */
+    void runBatch(BatchTransaction transaction) throws BackendException {
+        beforeBatch();
+        turn.lock();
+        try {
+            transaction.run();
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    interface BatchTransaction {
+        void run() throws BackendException;
+    }
+
     /**
      * Acts like {@link #wake} for the thread that writes. The time that Xodus takes to estimate the live bytes grows with the
      * square of the number of files, so a large store repeats that estimate less often.
      */
-    void beforeBatch() {
+    private void beforeBatch() {
         long scale = environment.getLog().getNumberOfFiles() / FEW_FILES;
         if (++batchesSinceEstimate >= scale * scale) {
             batchesSinceEstimate = 0;
@@ -141,15 +165,42 @@ final class Cleaner {
     /** Returns whether there was anything to clean. */
     private boolean step() {
         int livePercent = utilization.totalUtilizationPercent();
-        if (livePercent >= LIVE_PERCENT_MIN) {
+        if (livePercent >= LIVE_PERCENT_MIN || writeFailed.getAsBoolean()) {
             return false;
         }
         long free = new File(environment.getLocation()).getUsableSpace();
         long pinned = environment.getLog().getHighAddress() - oldestSnapshotEnd.getAsLong();
         paused = pinned > Math.min(PINNED_BYTES_MAX, free / PINNED_SHARE_OF_FREE);
-        boolean behind = livePercent < LIVE_PERCENT_BEHIND && free >= FREE_BYTES_FOR_LONG_STEPS;
-        environment.getEnvironmentConfig().setGcTransactionTimeout(behind ? STEP_MILLIS_BEHIND : STEP_MILLIS);
-        if (paused || !files.cleanNext()) {
+        if (paused) {
+            return false;
+        }
+        if (livePercent >= LIVE_PERCENT_BEHIND) {
+            return clean(STEP_MILLIS);
+        }
+        return catchUp(free >= FREE_BYTES_FOR_LONG_STEPS ? STEP_MILLIS_BEHIND : STEP_MILLIS);
+    }
+
+    /** Keeps batches waiting for the whole step, because one transaction in a small heap frees less than one batch writes. */
+    private boolean catchUp(int millis) {
+        turn.lock();
+        try {
+            long begun = System.nanoTime();
+            long left = millis;
+            while (left > 0 && !stopped) {
+                if (writeFailed.getAsBoolean() || !clean((int) left)) {
+                    return false;
+                }
+                left = millis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+            }
+            return true;
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    private boolean clean(int millis) {
+        environment.getEnvironmentConfig().setGcTransactionTimeout(millis);
+        if (!files.cleanNext()) {
             return false;
         }
         // The next commit saves how full each file is.

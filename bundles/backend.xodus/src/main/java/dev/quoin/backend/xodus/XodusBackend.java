@@ -77,7 +77,8 @@ final class XodusBackend implements Backend {
         this.recount = new RecountCanceler(environment, reader);
         this.cleaner = new Cleaner(
                 environment,
-                () -> snapshots.stream().mapToLong(XodusSnapshot::end).min().orElse(Long.MAX_VALUE));
+                () -> snapshots.stream().mapToLong(XodusSnapshot::end).min().orElse(Long.MAX_VALUE),
+                writer::writeFailed);
         cleaner.start();
     }
 
@@ -159,29 +160,32 @@ final class XodusBackend implements Backend {
     public void apply(WriteBatch batch, Durability durability) throws BackendException {
         check();
         try {
-            writer.checkWrites();
-            cleaner.beforeBatch();
-            // Exclusive, so that it never has to be made again because the cleaner committed in between.
-            Transaction transaction = environment.beginExclusiveTransaction();
-            boolean committed = false;
-            try {
-                batch.replay(new Writes(transaction));
-                committed = transaction.commit();
-                if (!committed) {
-                    throw new BackendException(directory + ": an exclusive transaction failed with a conflict");
-                }
-            } finally {
-                if (!committed) {
-                    failed = true;
-                    transaction.abort();
-                }
-            }
+            cleaner.runBatch(() -> commit(batch));
             if (durability == Durability.SYNCED) {
                 environment.flushAndSync();
             }
         } catch (RuntimeException e) {
             failed = true;
             throw failure("cannot write to " + directory, e);
+        }
+    }
+
+    private void commit(WriteBatch batch) throws BackendException {
+        writer.checkWrites();
+        // Exclusive, so that it never has to be made again because the cleaner committed in between.
+        Transaction transaction = environment.beginExclusiveTransaction();
+        boolean committed = false;
+        try {
+            batch.replay(new Writes(transaction));
+            committed = transaction.commit();
+            if (!committed) {
+                throw new BackendException(directory + ": an exclusive transaction failed with a conflict");
+            }
+        } finally {
+            if (!committed) {
+                failed = true;
+                transaction.abort();
+            }
         }
     }
 

@@ -66,7 +66,7 @@ class CleanerFailureTest {
 
     @Test
     void theCleanerGoesOnAfterAFailedReadInItsScan() throws BackendException {
-        assertSurvivesFailedReadIn("readCommit");
+        assertSurvivesFailedReadIn("cleanNext", 1);
     }
 
     /** The commit reads the live values again only if a file is larger than the cache. */
@@ -75,12 +75,12 @@ class CleanerFailureTest {
     void theCleanerGoesOnAfterAFailedReadInItsCommit() throws BackendException {
         new StoreProperties(8_192, true).write(root);
         keys = 64 * MIB / VALUE_BYTES;
-        assertSurvivesFailedReadIn("doCommit");
+        assertSurvivesFailedReadIn("doCommit", 40);
     }
 
-    private void assertSurvivesFailedReadIn(String failing) throws BackendException {
-        try (Backend backend =
-                XodusBackend.open(root, directory -> new FailingReader(directory, failing), UnsyncedWriter::new)) {
+    private void assertSurvivesFailedReadIn(String failing, int failingRead) throws BackendException {
+        try (Backend backend = XodusBackend.open(
+                root, directory -> new FailingReader(directory, failing, failingRead), UnsyncedWriter::new)) {
             cleanUntilItFails(backend);
             commitUntilCleaned(backend);
         }
@@ -133,17 +133,18 @@ class CleanerFailureTest {
 
     private final class FailingReader extends LogFileReader {
         private final Thread test = Thread.currentThread();
-        private final AtomicInteger reads = new AtomicInteger();
+        private final AtomicInteger readsLeft;
         private final String failing;
 
-        FailingReader(File directory, String failing) {
+        FailingReader(File directory, String failing, int failingRead) {
             super(directory);
+            this.readsLeft = new AtomicInteger(failingRead);
             this.failing = failing;
         }
 
         @Override
         OpenFile open(long address) {
-            if (!Thread.currentThread().equals(test) && isInFailingMethod() && reads.incrementAndGet() == 40) {
+            if (!Thread.currentThread().equals(test) && isInFailingMethod() && readsLeft.decrementAndGet() == 0) {
                 injected.set(true);
                 throw new ExodusException("cannot read", new IOException("injected"));
             }

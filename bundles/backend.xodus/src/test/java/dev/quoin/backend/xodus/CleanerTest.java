@@ -9,8 +9,10 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.backend.contract.ContractBatch;
+import java.io.File;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +63,55 @@ class CleanerTest {
                 backend.apply(new ContractBatch().put(Bucket.META, key(0), key(i)), Durability.BUFFERED);
             }
             await().forever().until(() -> backend.sizeOnDisk() < MIB);
+        }
+    }
+
+    /** A cleaner that gets only one transaction for each batch never catches up in a small heap. */
+    @Test
+    void aBatchWaitsForTheWholeStepOfACleanerThatIsBehind(@TempDir Path root) throws BackendException {
+        new StoreProperties(512, true).write(root);
+        HoldingReader reader = new HoldingReader(root.toFile());
+        try (Backend backend = XodusBackend.open(root, directory -> reader, UnsyncedWriter::new)) {
+            ContractBatch deletions = new ContractBatch();
+            for (int i = 0; i < KEYS / 4; i++) {
+                backend.apply(
+                        new ContractBatch().append(Bucket.KEY, key(i), new byte[VALUE_BYTES]), Durability.BUFFERED);
+                deletions.delete(Bucket.KEY, key(i));
+            }
+            backend.apply(deletions, Durability.BUFFERED);
+            backend.reclaim();
+            await().forever().until(() -> reader.held);
+
+            backend.apply(new ContractBatch().put(Bucket.META, key(0), key(0)), Durability.BUFFERED);
+            assertThat(reader.released).isTrue();
+        }
+    }
+
+    /** Holds the cleaner outside of a transaction until the test's thread waits for it. */
+    private static final class HoldingReader extends LogFileReader {
+        private final Thread test = Thread.currentThread();
+        private volatile boolean held;
+        private volatile boolean released;
+
+        HoldingReader(File directory) {
+            super(directory);
+        }
+
+        @Override
+        OpenFile open(long address) {
+            if (!held && isIn(Thread.currentThread(), FileCommits.class)) {
+                held = true;
+                await().forever()
+                        .pollInSameThread()
+                        .until(() -> isIn(test, Cleaner.class) && test.getState() != Thread.State.RUNNABLE);
+                released = true;
+            }
+            return super.open(address);
+        }
+
+        private static boolean isIn(Thread thread, Class<?> type) {
+            return Arrays.stream(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().equals(type.getName()));
         }
     }
 
