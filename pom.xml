@@ -7,7 +7,7 @@
 
   <groupId>dev.quoin</groupId>
   <artifactId>quoin</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
   <name>Quoin</name>
   <description>An etcd that can be taken apart</description>
@@ -97,7 +97,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-01T03:19:02Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <!-- A plain build compiles no tests and runs no linter: -Dtests and -Dlint do. -->

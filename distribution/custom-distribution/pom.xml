@@ -10,7 +10,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quoin</groupId>
   <artifactId>custom-distribution</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
   <name>Quoin custom-distribution</name>
   <description>Parent of a distribution of some features and of bundles of one's own</description>
@@ -37,12 +37,12 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The distribution to take from. -->
-    <quoin.version>1.0.0</quoin.version>
+    <quoin.version>1.1.0</quoin.version>
     <!-- Names of features, separated by commas; see features/feature.xml of a distribution. -->
     <quoin.features>quoin</quoin.features>
     <!-- all, none, or names of programs in bin, separated by commas. -->
     <quoin.tools>all</quoin.tools>
-    <!-- false leaves out the native cryptography library; it needs a quoin.version after 1.0.0. -->
+    <!-- false leaves out the native cryptography library; it needs a quoin.version of 1.1.0 or later. -->
     <quoin.native-crypto>true</quoin.native-crypto>
     <quoin.work>${project.build.directory}/quoin</quoin.work>
   </properties>

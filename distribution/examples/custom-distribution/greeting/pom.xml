@@ -13,7 +13,7 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
-      <version>1.0.0</version>
+      <version>1.1.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
