@@ -139,7 +139,7 @@ collector_options() {
   [ "$initial_heap" -le "$heap" ] || options="$options -Xms${heap}m"
   case $collector in Serial | G1) default "-Xmn$((heap < 240 ? heap / 5 : 48))m" ;; esac
   if [ "$collector" = G1 ]; then
-    default -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=24 -XX:GCTimeRatio=1 \
+    default -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=12 -XX:GCTimeRatio=1 \
       -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000 \
       -XX:+ExplicitGCInvokesConcurrent
     user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true
