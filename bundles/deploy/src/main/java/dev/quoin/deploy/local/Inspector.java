@@ -134,7 +134,8 @@ public record Inspector(
         for (String name : content.requiredFilters()) {
             if (!present.contains(name) && !present.contains("dev.quoin." + name)) {
                 throw new DeployException("the required filter " + name + " is not among the member's bundles; "
-                        + (inventory.hosted() ? "install it in the host" : "list its jar under 'bundles'"));
+                        + (inventory.hosted() ? "install it in the host" : "list its jar under 'bundles'")
+                        + ", and require it by its Bundle-SymbolicName");
             } else if (!before.contains(name)) {
                 lines.add("require the filter " + name);
             }
