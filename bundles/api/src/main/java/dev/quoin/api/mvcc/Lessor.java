@@ -59,6 +59,11 @@ public interface Lessor {
     /** Returns the keys attached to a lease in ascending order, or an empty list if the lease does not exist. */
     List<ByteString> keys(long id);
 
+    /** Returns the same keys as {@link #keys} in any order, which saves sorting them. */
+    default List<ByteString> unorderedKeys(long id) {
+        return keys(id);
+    }
+
     /** Returns all leases, ordered by the time they expire, as etcd lists them. */
     List<Lease> leases();
 

@@ -246,16 +246,15 @@ public final class LeaseTable implements Lessor {
 
     @Override
     public List<ByteString> keys(long id) {
-        List<ByteString> keys;
-        synchronized (this) {
-            HeldLease lease = leases.get(id);
-            if (lease == null) {
-                return List.of();
-            }
-            keys = lease.keys();
-        }
+        List<ByteString> keys = unorderedKeys(id);
         sort(keys);
         return keys;
+    }
+
+    @Override
+    public synchronized List<ByteString> unorderedKeys(long id) {
+        HeldLease lease = leases.get(id);
+        return lease == null ? new ArrayList<>() : lease.keys();
     }
 
     /**

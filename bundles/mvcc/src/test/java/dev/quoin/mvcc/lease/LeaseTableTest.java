@@ -113,6 +113,17 @@ class LeaseTableTest {
     }
 
     @Test
+    void theKeysOfALeaseAreTheSameWithAndWithoutOrder() throws Exception {
+        leases.grant(world, 1, 5);
+        leases.attach(1, B);
+        leases.attach(1, A);
+        assertThat(leases.keys(1)).containsExactly(A, B);
+        assertThat(leases.unorderedKeys(1)).containsExactlyInAnyOrder(A, B);
+        assertThat(leases.keys(2)).isEmpty();
+        assertThat(leases.unorderedKeys(2)).isEmpty();
+    }
+
+    @Test
     void aKeyHangsOnItsNewestLeaseOnly() throws Exception {
         leases.grant(world, 1, 5);
         leases.grant(world, 2, 5);

@@ -110,7 +110,7 @@ public final class Access {
         if (id == 0 || scope == Scope.READS || (root && scope != Scope.APPLY_3_4)) {
             return;
         }
-        for (ByteString key : lessor.keys(id)) {
+        for (ByteString key : lessor.unorderedKeys(id)) {
             write(key, ByteString.EMPTY);
         }
     }
@@ -121,7 +121,9 @@ public final class Access {
      */
     public void revokeLease(long id) throws MemberException {
         authenticated();
-        if (root && rules == CompatibilityLevel.V3_4 && !lessor.keys(id).isEmpty()) {
+        if (root
+                && rules == CompatibilityLevel.V3_4
+                && !lessor.unorderedKeys(id).isEmpty()) {
             current();
         }
     }
@@ -139,7 +141,7 @@ public final class Access {
         authenticated();
         if (!root) {
             for (Lease lease : lessor.leases()) {
-                readEach(lessor.keys(lease.id()));
+                readEach(lessor.unorderedKeys(lease.id()));
             }
         }
     }

@@ -10,6 +10,7 @@ import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
@@ -122,6 +123,24 @@ class AuthorizerTest {
             assertThat(authorizer.responseRefusal(entry)).isNull();
             apply(state, store, "auth_user_revoke_role { name: 'reader' role: 'reads' }");
             assertThat(authorizer.responseRefusal(entry)).hasMessage(EtcdError.PERMISSION_DENIED.text());
+        });
+    }
+
+    @Test
+    void theKeysOfALeaseAreCheckedWithoutSortingThem() throws Exception {
+        withReader((state, store, authorizer) -> {
+            List<String> calls = new ArrayList<>();
+            Lessor recording = (Lessor) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Lessor.class}, (proxy, method, arguments) -> {
+                        calls.add(method.getName());
+                        return method.invoke(state.keyValues.lessor(), arguments);
+                    });
+            Identity reader = new Identity("reader", store.state().revision());
+            Access access = new Access(store.state(), reader, recording, Access.Scope.FULL, CompatibilityLevel.V3_5);
+
+            assertThatThrownBy(() -> access.writeLease(1)).hasMessage(EtcdError.PERMISSION_DENIED.text());
+            assertThatThrownBy(access::readLeases).hasMessage(EtcdError.PERMISSION_DENIED.text());
+            assertThat(calls).containsOnly("leases", "unorderedKeys");
         });
     }
 
