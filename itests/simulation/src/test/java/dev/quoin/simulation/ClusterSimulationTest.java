@@ -23,8 +23,12 @@ class ClusterSimulationTest {
 
     private static final long LAST_EXTRA_SEED = 599;
 
+    /** A member purges its log on a nearly full disk, and then loses its backend. */
+    private static final long BACKEND_LOST_AFTER_PURGE = 11023188666045L;
+
     private long extraSeed = FIRST_EXTRA_SEED;
-    private final Iterator<Long> seeds = Seeds.timed(100).iterator();
+    private final Iterator<Long> seeds =
+            Seeds.timed(100).after(BACKEND_LOST_AFTER_PURGE).iterator();
     private int count;
     private final Queue<AssertionError> failures = new ConcurrentLinkedQueue<>();
     private final Tally tally = new Tally();

@@ -54,6 +54,9 @@ final class Machine {
     private boolean full;
     private boolean closing;
 
+    /** Whether its member gave up a part of the log for disk space, after which only a checkpoint can rebuild the store. */
+    private boolean purgedForSpace;
+
     /** Under which its members have run; what they promised is wiped. */
     private final Set<Long> formerIds = new HashSet<>();
 
@@ -91,6 +94,7 @@ final class Machine {
     private void wipe() {
         platter = new CrashableDisk();
         store.wipe();
+        purgedForSpace = false;
         damage.forget();
     }
 
@@ -190,7 +194,7 @@ final class Machine {
             world.tally().count(damage.forged() ? Fault.COMMIT_BEYOND_LAST_ENTRY : Fault.DAMAGE_REFUSED);
         }
         boolean excused = damage.present()
-                || (store.lost() && store.replaced() && !hasCheckpoint())
+                || (store.lost() && (store.replaced() || purgedForSpace) && !hasCheckpoint())
                 || disk().broken()
                 || full
                 || world.levels().refused(this, reason);
@@ -338,6 +342,7 @@ final class Machine {
         if (raft != null) {
             world.invariants().forget(raft);
         }
+        purgedForSpace |= disk().purgedForSpace();
         platter = platter.crashed(mode, random);
         count(platter.toll());
         if (store.crash(random)) {

@@ -27,6 +27,7 @@ final class MachineDisk extends ForwardingDisk {
     private boolean nearlyFull;
     private boolean full;
     private boolean lackedSpace;
+    private boolean purgedForSpace;
     private boolean readOnly;
     private boolean unreadable;
     private boolean denied;
@@ -70,6 +71,11 @@ final class MachineDisk extends ForwardingDisk {
 
     void nearlyFull(boolean full) {
         nearlyFull = full;
+    }
+
+    /** Whether a segment of the log was deleted while the disk was full or nearly full. */
+    boolean purgedForSpace() {
+        return purgedForSpace;
     }
 
     /** Every change fails. */
@@ -172,6 +178,7 @@ final class MachineDisk extends ForwardingDisk {
     public void delete(Path path) throws IOException {
         change("delete", path);
         super.delete(path);
+        purgedForSpace |= (full || nearlyFull) && path.toString().endsWith(".wal");
     }
 
     @Override
