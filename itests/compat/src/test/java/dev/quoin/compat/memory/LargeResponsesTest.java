@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -217,6 +218,32 @@ class LargeResponsesTest {
             List<Event> events = few.next().getEventsList();
             assertThat(events.size()).isEqualTo(6);
             assertIs(events.get(5).getPrevKv(), 5);
+            assertWhole(
+                    all.next().getEventsList().stream().map(Event::getPrevKv).toList());
+        }
+    }
+
+    @Test
+    @Order(7)
+    void cancelsAWatcherOfARevisionThatIsTooLargeEvenAfterCompression() throws Exception {
+        try (Connection client = new Connection(server);
+                Connection watching = new Connection(server)) {
+            Random random = new Random(0);
+            byte[] incompressible = new byte[VALUE_BYTES];
+            for (int i = 0; i < KEYS; i++) {
+                random.nextBytes(incompressible);
+                client.keyValues()
+                        .put(put(i).setValue(ByteString.copyFrom(incompressible))
+                                .build());
+            }
+            Connection.Call<WatchResponse> all = watching.watch(watchAll().setPrevKv(true));
+
+            DeleteRangeResponse response = client.keyValues()
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(FROM)
+                            .setRangeEnd(END)
+                            .build());
+
             WatchResponse refusal = all.next();
             assertThat(refusal.getCanceled()).isTrue();
             assertThat(refusal.getCompactRevision())
@@ -225,7 +252,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void answersEtcdctlInPieces() throws Exception {
         int keys = Seeds.full() ? 1200 : 10;
         try (Connection client = new Connection(server)) {
