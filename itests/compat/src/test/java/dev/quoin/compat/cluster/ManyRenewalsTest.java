@@ -34,9 +34,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** One client keeps 20,000 leases of 10 s alive, with members 60 ms apart, by each way that a renewal can take. */
+/**
+ * One client keeps 20,000 leases of 10 s alive, with members 60 ms apart, by each way that a renewal can take. That needs more than one
+ * processor, so no other test may run beside it.
+ */
 @Tag("long")
+@Isolated
 class ManyRenewalsTest {
 
     private static final int LEASES = 20_000;
