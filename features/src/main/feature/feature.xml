@@ -59,7 +59,6 @@
   <feature name="quoin-server" version="${project.version}" install="manual"
            description="One member; it also needs a storage feature">
     <feature>quoin-runtime</feature>
-    <bundle start-level="20">mvn:dev.quoin/metrics/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/raft/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/wal/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/snapshot/${project.version}</bundle>
