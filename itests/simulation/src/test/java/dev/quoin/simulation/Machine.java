@@ -14,7 +14,6 @@ import dev.quoin.mvcc.SmallStores;
 import dev.quoin.server.OpenedMember;
 import dev.quoin.server.bootstrap.BootException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -54,7 +53,7 @@ final class Machine {
     private boolean full;
     private boolean closing;
 
-    /** Whether its member gave up a part of the log for disk space, after which only a checkpoint can rebuild the store. */
+    /** Whether its member gave up a part of the log for disk space, and no later process has left a checkpoint. */
     private boolean purgedForSpace;
 
     /** Under which its members have run; what they promised is wiped. */
@@ -208,11 +207,7 @@ final class Machine {
 
     /** From it a lost store is rebuilt: the log is kept from there on. */
     private boolean hasCheckpoint() {
-        try {
-            return disk().list(SNAP).stream().anyMatch(name -> name.endsWith(".checkpoint"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return platter.list(SNAP).stream().anyMatch(name -> name.endsWith(".checkpoint"));
     }
 
     private void gaveUp(MemberProcess born, Throwable cause) {
@@ -342,8 +337,8 @@ final class Machine {
         if (raft != null) {
             world.invariants().forget(raft);
         }
-        purgedForSpace |= disk().purgedForSpace();
         platter = platter.crashed(mode, random);
+        purgedForSpace = disk().purgedForSpace() || (purgedForSpace && !hasCheckpoint());
         count(platter.toll());
         if (store.crash(random)) {
             world.tally().count(Fault.STORE_BEHIND);
