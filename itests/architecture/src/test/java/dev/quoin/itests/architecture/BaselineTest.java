@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * bnd's baseline check: each exported package has the semantic version that its changes since the last release call for. The baseline
- * is bnd's description of that release's API, so the check needs no repository. {@code -Dbaseline} records it anew.
+ * is bnd's description of that release's API, so the check needs no repository. {@code -Dbaseline} records it anew if the check passes.
  */
 final class BaselineTest {
     private static final Path BASELINES = Path.of("testdata/baseline");
@@ -42,17 +42,17 @@ final class BaselineTest {
     void exportedPackagesHaveSemanticVersions(String name) throws Exception {
         Path file = BASELINES.resolve(name + ".json.gz");
         Tree.Data built = describe(name);
-        if (System.getProperty("baseline") != null) {
-            try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
-                new JSONCodec().enc().to(out).put(built).flush();
-            }
-        }
         try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
             Tree.Data released = new JSONCodec().dec().from(in).get(Tree.Data.class);
             assertThat(child(released, Type.API).children).isNotEmpty();
             removeProtocDetails(built);
             removeProtocDetails(released);
             assertThat(mismatches(built, released)).isEmpty();
+        }
+        if (System.getProperty("baseline") != null) {
+            try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+                new JSONCodec().enc().to(out).put(describe(name)).flush();
+            }
         }
     }
 
@@ -63,12 +63,12 @@ final class BaselineTest {
         Path file = BASELINES.resolve(name + ".txt");
         BuiltBundle kit = BuiltBundle.of(name);
         NavigableSet<String> built = Signatures.of(kit.classes(), kit.rootPackage()::equals);
-        if (System.getProperty("baseline") != null) {
-            Files.write(file, built);
-        }
         NavigableSet<String> recorded = new TreeSet<>(Files.readAllLines(file));
         assertThat(recorded).isNotEmpty();
         assertThat(Signatures.breaks(recorded, built)).isEmpty();
+        if (System.getProperty("baseline") != null) {
+            Files.write(file, built);
+        }
     }
 
     /**
