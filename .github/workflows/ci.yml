@@ -77,7 +77,7 @@ jobs:
       image: debian:12
       # For mount and network namespaces. containerd needs a directory that is no overlay itself.
       options: --init --privileged --volume /tmp
-    timeout-minutes: 240
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
