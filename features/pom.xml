@@ -382,7 +382,7 @@
                     <feature>framework</feature>
                   </framework>
                   <features>
-                    <feature>quoin.*</feature>
+                    <feature>quoin*</feature>
                   </features>
                 </configuration>
               </execution>

@@ -25,6 +25,7 @@
 
   <xsl:template match="f:feature[@name = 'quoin-runtime']">
     <feature name="quoin-libraries" version="{@version}" install="manual" hidden="true">
+      <feature dependency="true">scr</feature>
       <bundle start-level="9">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/></bundle>
       <!-- The condition always holds, but Karaf's resolver ranks a conditional bundle after the host's own. -->
       <conditional>
