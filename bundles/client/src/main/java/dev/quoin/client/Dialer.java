@@ -1,7 +1,6 @@
 package dev.quoin.client;
 
-import dev.quoin.client.shaded.FallbackChannelProvider;
-import dev.quoin.client.shaded.ShadedConnector;
+import dev.quoin.client.shaded.ShadedTransport;
 import dev.quoin.client.transport.ChannelSettings;
 import dev.quoin.client.transport.Connector;
 import dev.quoin.client.transport.netty.NettyConnector;
@@ -18,16 +17,15 @@ import java.util.concurrent.TimeUnit;
  * application's libraries. A framework and Quoin's tools lack it, and use the gRPC and Netty that Quoin ships.
  */
 final class Dialer {
-    private static final boolean SHADED = FallbackChannelProvider.hasShadedTransport();
-
     private final ClientBuilder settings;
     private final Connector<ManagedChannel> connector;
     private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
 
     Dialer(ClientBuilder settings, ThreadFactory threads, Executor blocking, Executor callbacks) {
         this.settings = settings;
-        connector = SHADED
-                ? new ShadedConnector(threads, blocking, callbacks)
+        var shaded = ShadedTransport.find();
+        connector = shaded.isPresent()
+                ? ShadedTransport.connector(shaded.get(), threads, blocking, callbacks)
                 : new NettyConnector(threads, blocking, callbacks);
     }
 

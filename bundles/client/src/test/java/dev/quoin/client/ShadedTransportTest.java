@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.client.shaded.ShadedTransport;
+import dev.quoin.client.transport.ChannelSettings;
+import dev.quoin.client.transport.Connector;
+import dev.quoin.client.transport.netty.NettyBridge;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -12,12 +16,12 @@ import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Attributes;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -29,10 +33,12 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -54,9 +60,14 @@ final class ShadedTransportTest {
     private record Closed(Status status, Metadata trailers, Context context) {}
 
     private final CompletableFuture<Received> received = new CompletableFuture<>();
-    private final Transport transport = new Transport(Client.builder());
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    /** Before the phase {@code package} there is no shaded jar, and the same classes run under their own names. */
+    private final Connector<ManagedChannel> connector = ShadedTransport.connector(
+            ShadedTransport.find().orElseGet(NettyBridge::new), Thread::new, threads, threads);
+
     private Server server;
-    private Channel channel;
+    private ManagedChannel channel;
 
     @BeforeEach
     void start() throws Exception {
@@ -66,13 +77,20 @@ final class ShadedTransportTest {
                         .build())
                 .build()
                 .start();
-        channel = transport.dial(new EndpointAddress("127.0.0.1", server.getPort(), false));
-        assertThat(channel.getClass().getPackageName()).isEqualTo("dev.quoin.client.shaded");
+        channel = connector.open(new ChannelSettings(
+                "127.0.0.1",
+                server.getPort(),
+                null,
+                Client.builder().proxyVariables,
+                new ChannelSettings.KeepAlive(Duration.ZERO, Duration.ZERO, false),
+                Integer.MAX_VALUE));
     }
 
     @AfterEach
-    void stop() {
-        transport.close();
+    void stop() throws InterruptedException {
+        channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
+        connector.close(60);
+        threads.shutdown();
         server.shutdownNow();
     }
 

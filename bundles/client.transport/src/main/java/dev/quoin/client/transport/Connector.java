@@ -1,9 +1,11 @@
 package dev.quoin.client.transport;
 
+import java.util.function.Function;
+
 /**
  * Opens gRPC channels on one event loop.
  *
- * @param <C> gRPC's {@code ManagedChannel}, or its relocated copy
+ * @param <C> gRPC's {@code ManagedChannel}, or a channel of the bridge
  */
 public interface Connector<C> {
     /**
@@ -18,4 +20,25 @@ public interface Connector<C> {
 
     /** Stops the event loop, and waits for its end unless the calling thread is the event loop. */
     void close(int secondsMax) throws InterruptedException;
+
+    /** Returns this connector with an adapter around each channel that it opens. */
+    default <D> Connector<D> map(Function<C, D> adapter) {
+        Connector<C> original = this;
+        return new Connector<>() {
+            @Override
+            public D open(ChannelSettings settings) {
+                return adapter.apply(original.open(settings));
+            }
+
+            @Override
+            public boolean inEventLoop() {
+                return original.inEventLoop();
+            }
+
+            @Override
+            public void close(int secondsMax) throws InterruptedException {
+                original.close(secondsMax);
+            }
+        };
+    }
 }

@@ -1,11 +1,23 @@
 package dev.quoin.client.shaded;
 
-import dev.quoin.shaded.io.grpc.CallOptions;
-import dev.quoin.shaded.io.grpc.Channel;
-import dev.quoin.shaded.io.grpc.ClientCall;
-import dev.quoin.shaded.io.grpc.Context;
-import dev.quoin.shaded.io.grpc.Metadata;
-import dev.quoin.shaded.io.grpc.Status;
+import dev.quoin.client.transport.bridge.BridgeCall;
+import dev.quoin.client.transport.bridge.BridgeChannel;
+import dev.quoin.client.transport.bridge.BridgeTracer;
+import dev.quoin.client.transport.bridge.CallSettings;
+import dev.quoin.client.transport.bridge.CallStatus;
+import dev.quoin.client.transport.bridge.Header;
+import dev.quoin.client.transport.netty.Conversions;
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,64 +25,39 @@ import org.jspecify.annotations.Nullable;
  * A call on a shaded channel as a call of the application's gRPC API. Like any gRPC call, it takes the deadline of the context in
  * which it was created, ends when that context is cancelled, and runs its listener in that context.
  */
-final class CallAdapter<Q, R> extends io.grpc.ClientCall<Q, R> {
-    private final io.grpc.Context context = io.grpc.Context.current();
+final class CallAdapter<Q, R> extends ClientCall<Q, R> {
+    private final Context context = Context.current();
+    private final BridgeCall<Q, R> shaded;
 
-    /** Any thread may cancel a context, whereas {@link ClientCall#cancel} must not race with the sending of a message. */
-    private final Context.CancellableContext shadedContext = Context.ROOT.withCancellation();
-
-    private final ClientCall<Q, R> shaded;
-
-    CallAdapter(Channel channel, io.grpc.MethodDescriptor<Q, R> method, io.grpc.CallOptions options) {
-        Context previous = shadedContext.attach();
-        try {
-            shaded = channel.newCall(Conversions.toShaded(method), shadedOptions(method, options, context));
-        } finally {
-            shadedContext.detach(previous);
+    CallAdapter(BridgeChannel channel, MethodDescriptor<Q, R> method, CallOptions options) {
+        List<BridgeTracer.Factory> tracers = new ArrayList<>();
+        for (ClientStreamTracer.Factory factory : options.getStreamTracerFactories()) {
+            tracers.add(TracerAdapter.factory(factory, options));
         }
+        CallCredentials credentials = options.getCredentials();
+        var settings = new CallSettings(
+                options.getExecutor(),
+                options.getAuthority(),
+                options.getCompressor(),
+                Math.min(remainingNanos(options.getDeadline()), remainingNanos(context.getDeadline())),
+                options.isWaitForReady(),
+                options.getMaxInboundMessageSize(),
+                options.getMaxOutboundMessageSize(),
+                options.getOnReadyThreshold(),
+                credentials == null ? null : new CredentialsAdapter(credentials, method, options, context),
+                tracers);
+        shaded = channel.newCall(Conversions.toBridge(method), settings);
     }
 
-    private static CallOptions shadedOptions(
-            io.grpc.MethodDescriptor<?, ?> method, io.grpc.CallOptions given, io.grpc.Context context) {
-        CallOptions options = CallOptions.DEFAULT
-                .withExecutor(given.getExecutor())
-                .withAuthority(given.getAuthority())
-                .withCompression(given.getCompressor());
-        long nanos = Math.min(remainingNanos(given.getDeadline()), remainingNanos(context.getDeadline()));
-        if (nanos != Long.MAX_VALUE) {
-            options = options.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
-        }
-        if (given.isWaitForReady()) {
-            options = options.withWaitForReady();
-        }
-        if (given.getMaxInboundMessageSize() != null) {
-            options = options.withMaxInboundMessageSize(given.getMaxInboundMessageSize());
-        }
-        if (given.getMaxOutboundMessageSize() != null) {
-            options = options.withMaxOutboundMessageSize(given.getMaxOutboundMessageSize());
-        }
-        if (given.getOnReadyThreshold() != null) {
-            options = options.withOnReadyThreshold(given.getOnReadyThreshold());
-        }
-        if (given.getCredentials() != null) {
-            options =
-                    options.withCallCredentials(new CredentialsAdapter(given.getCredentials(), method, given, context));
-        }
-        for (io.grpc.ClientStreamTracer.Factory tracers : given.getStreamTracerFactories()) {
-            options = options.withStreamTracerFactory(TracerAdapter.factory(tracers, given));
-        }
-        return options;
-    }
-
-    private static long remainingNanos(io.grpc.@Nullable Deadline deadline) {
+    private static long remainingNanos(@Nullable Deadline deadline) {
         return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     }
 
     @Override
-    public void start(Listener<R> listener, io.grpc.Metadata headers) {
+    public void start(Listener<R> listener, Metadata headers) {
         Events events = new Events(listener);
         context.addListener(events, Runnable::run);
-        shaded.start(events, Conversions.toShaded(headers));
+        shaded.start(events, Conversions.toBridge(headers));
     }
 
     @Override
@@ -98,22 +85,21 @@ final class CallAdapter<Q, R> extends io.grpc.ClientCall<Q, R> {
         return shaded.isReady();
     }
 
-    private final class Events extends ClientCall.Listener<R> implements io.grpc.Context.CancellationListener {
-        private final io.grpc.ClientCall.Listener<R> listener;
+    private final class Events implements BridgeCall.Listener<R>, Context.CancellationListener {
+        private final ClientCall.Listener<R> listener;
 
-        Events(io.grpc.ClientCall.Listener<R> listener) {
+        Events(ClientCall.Listener<R> listener) {
             this.listener = listener;
         }
 
         @Override
-        public void cancelled(io.grpc.Context cancelled) {
-            shadedContext.cancel(Conversions.toShaded(io.grpc.Contexts.statusFromCancelled(cancelled))
-                    .asException());
+        public void cancelled(Context cancelled) {
+            shaded.cancelContext(Conversions.toBridgeWithCause(Contexts.statusFromCancelled(cancelled)));
         }
 
         @Override
-        public void onHeaders(Metadata headers) {
-            context.run(() -> listener.onHeaders(Conversions.fromShaded(headers)));
+        public void onHeaders(List<Header> headers) {
+            context.run(() -> listener.onHeaders(Conversions.toGrpc(headers)));
         }
 
         @Override
@@ -127,9 +113,9 @@ final class CallAdapter<Q, R> extends io.grpc.ClientCall<Q, R> {
         }
 
         @Override
-        public void onClose(Status status, Metadata trailers) {
+        public void onClose(CallStatus status, List<Header> trailers) {
             context.removeListener(this);
-            context.run(() -> listener.onClose(Conversions.fromShaded(status), Conversions.fromShaded(trailers)));
+            context.run(() -> listener.onClose(Conversions.toGrpc(status), Conversions.toGrpc(trailers)));
         }
     }
 }

@@ -1,21 +1,27 @@
 package dev.quoin.client.shaded;
 
-import dev.quoin.shaded.io.grpc.ConnectivityState;
-import dev.quoin.shaded.io.grpc.ManagedChannel;
+import dev.quoin.client.transport.bridge.BridgeChannel;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A shaded channel as a channel of the application's gRPC API. */
-final class ChannelAdapter extends io.grpc.ManagedChannel {
-    private final ManagedChannel shaded;
-    private final io.grpc.Channel intercepted;
+final class ChannelAdapter extends ManagedChannel {
+    private final BridgeChannel shaded;
+    private final Channel intercepted;
 
-    ChannelAdapter(ManagedChannel shaded, List<io.grpc.ClientInterceptor> interceptors) {
+    ChannelAdapter(BridgeChannel shaded, List<ClientInterceptor> interceptors) {
         this.shaded = shaded;
-        io.grpc.Channel direct = new io.grpc.Channel() {
+        Channel direct = new Channel() {
             @Override
-            public <Q, R> io.grpc.ClientCall<Q, R> newCall(
-                    io.grpc.MethodDescriptor<Q, R> method, io.grpc.CallOptions options) {
+            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
                 return new CallAdapter<>(shaded, method, options);
             }
 
@@ -24,11 +30,11 @@ final class ChannelAdapter extends io.grpc.ManagedChannel {
                 return shaded.authority();
             }
         };
-        intercepted = io.grpc.ClientInterceptors.intercept(direct, interceptors);
+        intercepted = ClientInterceptors.intercept(direct, interceptors);
     }
 
     @Override
-    public <Q, R> io.grpc.ClientCall<Q, R> newCall(io.grpc.MethodDescriptor<Q, R> method, io.grpc.CallOptions options) {
+    public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         return intercepted.newCall(method, options);
     }
 
@@ -38,14 +44,13 @@ final class ChannelAdapter extends io.grpc.ManagedChannel {
     }
 
     @Override
-    public io.grpc.ConnectivityState getState(boolean requestConnection) {
-        return io.grpc.ConnectivityState.valueOf(
-                shaded.getState(requestConnection).name());
+    public ConnectivityState getState(boolean requestConnection) {
+        return ConnectivityState.valueOf(shaded.getState(requestConnection));
     }
 
     @Override
-    public void notifyWhenStateChanged(io.grpc.ConnectivityState source, Runnable callback) {
-        shaded.notifyWhenStateChanged(ConnectivityState.valueOf(source.name()), callback);
+    public void notifyWhenStateChanged(ConnectivityState source, Runnable callback) {
+        shaded.notifyWhenStateChanged(source.name(), callback);
     }
 
     @Override
@@ -59,13 +64,13 @@ final class ChannelAdapter extends io.grpc.ManagedChannel {
     }
 
     @Override
-    public io.grpc.ManagedChannel shutdown() {
+    public ManagedChannel shutdown() {
         shaded.shutdown();
         return this;
     }
 
     @Override
-    public io.grpc.ManagedChannel shutdownNow() {
+    public ManagedChannel shutdownNow() {
         shaded.shutdownNow();
         return this;
     }

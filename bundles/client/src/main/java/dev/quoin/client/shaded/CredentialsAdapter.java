@@ -1,20 +1,30 @@
 package dev.quoin.client.shaded;
 
-import dev.quoin.shaded.io.grpc.CallCredentials;
+import dev.quoin.client.transport.bridge.BridgeCredentials;
+import dev.quoin.client.transport.bridge.CallStatus;
+import dev.quoin.client.transport.bridge.Header;
+import dev.quoin.client.transport.netty.Conversions;
+import io.grpc.Attributes;
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.SecurityLevel;
+import io.grpc.Status;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
-/** The credentials in the options of one call, as shaded credentials. */
-final class CredentialsAdapter extends CallCredentials {
-    private final io.grpc.CallCredentials credentials;
-    private final io.grpc.MethodDescriptor<?, ?> method;
-    private final io.grpc.CallOptions options;
-    private final io.grpc.Context context;
+/** The credentials in the options of one call, for the shaded transport. */
+final class CredentialsAdapter implements BridgeCredentials {
+    private final CallCredentials credentials;
+    private final MethodDescriptor<?, ?> method;
+    private final CallOptions options;
+    private final Context context;
 
     CredentialsAdapter(
-            io.grpc.CallCredentials credentials,
-            io.grpc.MethodDescriptor<?, ?> method,
-            io.grpc.CallOptions options,
-            io.grpc.Context context) {
+            CallCredentials credentials, MethodDescriptor<?, ?> method, CallOptions options, Context context) {
         this.credentials = credentials;
         this.method = method;
         this.options = options;
@@ -22,46 +32,47 @@ final class CredentialsAdapter extends CallCredentials {
     }
 
     @Override
-    public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier shaded) {
-        var applier = new io.grpc.CallCredentials.MetadataApplier() {
+    public void applyRequestMetadata(
+            Request request, Executor executor, Consumer<List<Header>> apply, Consumer<CallStatus> fail) {
+        var applier = new CallCredentials.MetadataApplier() {
             @Override
-            public void apply(io.grpc.Metadata headers) {
-                shaded.apply(Conversions.toShaded(headers));
+            public void apply(Metadata headers) {
+                apply.accept(Conversions.toBridge(headers));
             }
 
             @Override
-            public void fail(io.grpc.Status status) {
-                shaded.fail(Conversions.toShaded(status));
+            public void fail(Status status) {
+                fail.accept(Conversions.toBridgeWithCause(status));
             }
         };
-        context.run(() -> credentials.applyRequestMetadata(fromShaded(request), executor, applier));
+        context.run(() -> credentials.applyRequestMetadata(toGrpc(request), executor, applier));
     }
 
-    private io.grpc.CallCredentials.RequestInfo fromShaded(RequestInfo request) {
-        return new io.grpc.CallCredentials.RequestInfo() {
+    private CallCredentials.RequestInfo toGrpc(Request request) {
+        return new CallCredentials.RequestInfo() {
             @Override
-            public io.grpc.MethodDescriptor<?, ?> getMethodDescriptor() {
+            public MethodDescriptor<?, ?> getMethodDescriptor() {
                 return method;
             }
 
             @Override
-            public io.grpc.CallOptions getCallOptions() {
+            public CallOptions getCallOptions() {
                 return options;
             }
 
             @Override
-            public io.grpc.SecurityLevel getSecurityLevel() {
-                return io.grpc.SecurityLevel.valueOf(request.getSecurityLevel().name());
+            public SecurityLevel getSecurityLevel() {
+                return SecurityLevel.valueOf(request.securityLevel());
             }
 
             @Override
             public String getAuthority() {
-                return request.getAuthority();
+                return request.authority();
             }
 
             @Override
-            public io.grpc.Attributes getTransportAttrs() {
-                return Conversions.fromShaded(request.getTransportAttrs());
+            public Attributes getTransportAttrs() {
+                return Conversions.toGrpc(request.connection());
             }
         };
     }

@@ -1,6 +1,9 @@
 package dev.quoin.client.shaded;
 
-import dev.quoin.client.transport.Connector;
+import dev.quoin.client.transport.bridge.Bridge;
+import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.ManagedChannelProvider;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Collection;
@@ -10,20 +13,10 @@ import java.util.List;
  * Lets an application that has no gRPC transport build channels of its own, for example for {@code Client.over}. It has the
  * lowest priority, so gRPC prefers any other transport. gRPC also loads this class where the shaded transport is missing.
  */
-public final class FallbackChannelProvider extends io.grpc.ManagedChannelProvider {
-    /** Returns whether the shaded transport is on the class path. */
-    public static boolean hasShadedTransport() {
-        try {
-            // With boot delegation, a bundle may see the transport of another copy of the client.
-            return Connector.class.isAssignableFrom(Class.forName("dev.quoin.shaded.transport.NettyConnector"));
-        } catch (ClassNotFoundException e) {
-            return false;
-        }
-    }
-
+public final class FallbackChannelProvider extends ManagedChannelProvider {
     @Override
     protected boolean isAvailable() {
-        return hasShadedTransport();
+        return ShadedTransport.find().isPresent();
     }
 
     @Override
@@ -32,19 +25,19 @@ public final class FallbackChannelProvider extends io.grpc.ManagedChannelProvide
     }
 
     @Override
-    protected io.grpc.ManagedChannelBuilder<?> builderForAddress(String host, int port) {
-        return ChannelBuilderAdapter.of(host, port);
+    protected ManagedChannelBuilder<?> builderForAddress(String host, int port) {
+        return new ChannelBuilderAdapter(bridge().forAddress(host, port));
     }
 
     @Override
-    protected io.grpc.ManagedChannelBuilder<?> builderForTarget(String target) {
-        return ChannelBuilderAdapter.of(target);
+    protected ManagedChannelBuilder<?> builderForTarget(String target) {
+        return new ChannelBuilderAdapter(bridge().forTarget(target));
     }
 
     @Override
-    protected NewChannelBuilderResult newChannelBuilder(String target, io.grpc.ChannelCredentials credentials) {
+    protected NewChannelBuilderResult newChannelBuilder(String target, ChannelCredentials credentials) {
         try {
-            return NewChannelBuilderResult.channelBuilder(ChannelBuilderAdapter.of(target, credentials));
+            return NewChannelBuilderResult.channelBuilder(ChannelBuilderAdapter.of(bridge(), target, credentials));
         } catch (UnsupportedOperationException e) {
             return NewChannelBuilderResult.error(String.valueOf(e.getMessage()));
         }
@@ -53,5 +46,9 @@ public final class FallbackChannelProvider extends io.grpc.ManagedChannelProvide
     @Override
     protected Collection<Class<? extends SocketAddress>> getSupportedSocketAddressTypes() {
         return List.of(InetSocketAddress.class);
+    }
+
+    private static Bridge bridge() {
+        return ShadedTransport.find().orElseThrow();
     }
 }

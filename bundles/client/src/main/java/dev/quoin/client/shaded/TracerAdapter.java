@@ -1,40 +1,56 @@
 package dev.quoin.client.shaded;
 
-import dev.quoin.shaded.io.grpc.Attributes;
-import dev.quoin.shaded.io.grpc.ClientStreamTracer;
-import dev.quoin.shaded.io.grpc.Metadata;
-import dev.quoin.shaded.io.grpc.Status;
+import dev.quoin.client.transport.bridge.BridgeTracer;
+import dev.quoin.client.transport.bridge.CallStatus;
+import dev.quoin.client.transport.bridge.ConnectionAttributes;
+import dev.quoin.client.transport.bridge.Header;
+import dev.quoin.client.transport.netty.Conversions;
+import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import java.util.List;
 
-/** An application's stream tracer as a shaded one. The client's own tracer decides whether a write may be sent again. */
-final class TracerAdapter extends ClientStreamTracer {
-    private final io.grpc.ClientStreamTracer tracer;
+/** An application's stream tracer for the shaded transport. The client's own tracer decides whether a write may be sent again. */
+final class TracerAdapter implements BridgeTracer {
+    private final ClientStreamTracer tracer;
 
-    private TracerAdapter(io.grpc.ClientStreamTracer tracer) {
+    private TracerAdapter(ClientStreamTracer tracer) {
         this.tracer = tracer;
     }
 
-    static Factory factory(io.grpc.ClientStreamTracer.Factory tracers, io.grpc.CallOptions options) {
-        return new Factory() {
-            @Override
-            public ClientStreamTracer newClientStreamTracer(StreamInfo shadedInfo, Metadata headers) {
-                // gRPC's own retries are off, so every stream is a first attempt.
-                var info = io.grpc.ClientStreamTracer.StreamInfo.newBuilder()
-                        .setCallOptions(options)
-                        .build();
-                io.grpc.Metadata added = new io.grpc.Metadata();
-                TracerAdapter adapter = new TracerAdapter(tracers.newClientStreamTracer(info, added));
-                headers.merge(Conversions.toShaded(added));
-                return adapter;
-            }
+    static Factory factory(ClientStreamTracer.Factory tracers, CallOptions options) {
+        return addHeaders -> {
+            // gRPC's own retries are off, so every stream is a first attempt.
+            var info = ClientStreamTracer.StreamInfo.newBuilder()
+                    .setCallOptions(options)
+                    .build();
+            Metadata added = new Metadata();
+            TracerAdapter adapter = new TracerAdapter(tracers.newClientStreamTracer(info, added));
+            addHeaders.accept(Conversions.toBridge(added));
+            return adapter;
         };
     }
 
-    /** A tracer can add headers, such as a trace's id. It is not shown the others, which would be copied twice for every call. */
     @Override
-    public void streamCreated(Attributes transport, Metadata headers) {
-        io.grpc.Metadata added = new io.grpc.Metadata();
-        tracer.streamCreated(Conversions.fromShaded(transport), added);
-        headers.merge(Conversions.toShaded(added));
+    public List<Header> streamCreated(ConnectionAttributes connection) {
+        Metadata added = new Metadata();
+        tracer.streamCreated(Conversions.toGrpc(connection), added);
+        return Conversions.toBridge(added);
+    }
+
+    @Override
+    public void inboundHeaders(List<Header> headers) {
+        tracer.inboundHeaders(Conversions.toGrpc(headers));
+    }
+
+    @Override
+    public void inboundTrailers(List<Header> trailers) {
+        tracer.inboundTrailers(Conversions.toGrpc(trailers));
+    }
+
+    @Override
+    public void streamClosed(CallStatus status) {
+        tracer.streamClosed(Conversions.toGrpc(status));
     }
 
     @Override
@@ -45,21 +61,6 @@ final class TracerAdapter extends ClientStreamTracer {
     @Override
     public void outboundHeaders() {
         tracer.outboundHeaders();
-    }
-
-    @Override
-    public void inboundHeaders(Metadata headers) {
-        tracer.inboundHeaders(Conversions.fromShaded(headers));
-    }
-
-    @Override
-    public void inboundTrailers(Metadata trailers) {
-        tracer.inboundTrailers(Conversions.fromShaded(trailers));
-    }
-
-    @Override
-    public void streamClosed(Status status) {
-        tracer.streamClosed(Conversions.fromShaded(status));
     }
 
     @Override

@@ -1,7 +1,6 @@
 /**
- * Adapts the shaded transport to the application's gRPC API, of which it uses nothing internal but the provider class.
- * In this package the imported gRPC types are the shaded ones, and the application's are written in full.
- * Only {@code FallbackChannelProvider} works without the shaded transport.
+ * Adapts the shaded transport, which it reaches through {@link dev.quoin.client.transport.bridge.Bridge}, to the application's
+ * gRPC API. Of that API it uses nothing internal but the provider class.
  */
 @NullMarked
 package dev.quoin.client.shaded;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.internal.InternalFutures;
 import dev.quoin.client.Client;
+import dev.quoin.client.shaded.ShadedTransport;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.mvccpb.KeyValue;
-import dev.quoin.shaded.transport.NettyConnector;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,7 +75,8 @@ final class ClientHostsTest {
     @Test
     void runsOnTheOldestLibrariesWithoutNetty() throws IOException {
         List<Path> libraries = files(OLDEST, ".jar");
-        Stream.of(Client.class, KeyValue.class, NettyConnector.class, ListenableFuture.class, InternalFutures.class)
+        Class<?> shaded = ShadedTransport.find().orElseThrow().getClass();
+        Stream.of(Client.class, KeyValue.class, shaded, ListenableFuture.class, InternalFutures.class)
                 .map(type ->
                         type.getProtectionDomain().getCodeSource().getLocation().toString())
                 .forEach(location -> libraries.add(Path.of(URI.create(location))));
