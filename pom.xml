@@ -35,6 +35,7 @@
     <module>distribution/licenses</module>
     <module>bundles/api</module>
     <module>bundles/rpc</module>
+    <module>bundles/lib.grpc/jars</module>
     <module>bundles/lib.grpc</module>
     <module>itests/support</module>
     <module>bundles/lib.xodus</module>
@@ -93,6 +94,15 @@
     <module>distribution/kits/junit</module>
     <module>distribution/kits/exam</module>
     <module>distribution/examples/leader-election</module>
+    <module>itests/architecture</module>
+    <module>itests/benchmark</module>
+    <module>itests/history</module>
+    <module>itests/simulation</module>
+    <module>itests/compat</module>
+    <module>itests/osgi</module>
+    <module>itests/operations</module>
+    <module>itests/kubernetes</module>
+    <module>itests/hosts</module>
   </modules>
 
   <properties>
@@ -100,16 +110,28 @@
     <project.build.outputTimestamp>2027-01-01T03:19:02Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <!-- A plain build compiles no tests and runs no linter: -Dtests and -Dlint do. -->
-    <maven.test.skip>true</maven.test.skip>
+    <!--
+      What goes into a module's jar: its classes, the classes that it embeds, and the manifest. It is apart from target/classes,
+      where embedded classes would hide newer ones from the compiler and from bnd.
+    -->
+    <bundle.directory>${project.build.directory}/bundle</bundle.directory>
+    <keep.jars>false</keep.jars>
+
+    <!-- The linters run with -Dlint. -->
     <lint.warnings>all,-processing</lint.warnings>
     <!-- OFF where the compiler does not show it type annotations; itests/verify knows which do. -->
     <nullaway>ERROR</nullaway>
 
     <!-- Most tests are over before the JVM's second compiler helps: without it they take half of the processor time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- Tests with this tag run with -Dfull, or when -Dtest names them. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Tests tagged "ci" run with -Dci. All tests run with -Dfull, or when -Dtest names them. -->
+    <excludedGroups>long,ci</excludedGroups>
+    <!-- The suites that start processes run only the tests with this tag in a plain build. -->
+    <smoke.groups>smoke</smoke.groups>
+    <!-- For PlainBuild in itests/support. -->
+    <test.plain>true</test.plain>
+    <!-- integration-test in the modules whose tests need jars or the distribution. -->
+    <test.phase>test</test.phase>
     <test.heap>-Xmx512m</test.heap>
     <test.agent/>
 
@@ -198,6 +220,12 @@
         <groupId>dev.quoin</groupId>
         <artifactId>lib.grpc</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>lib.grpc-jars</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
       </dependency>
       <dependency>
         <groupId>dev.quoin</groupId>
@@ -549,7 +577,7 @@
                   <argument>dev.quoin.licenses.Main</argument>
                   <argument>bundle</argument>
                   <argument>${settings.localRepository}</argument>
-                  <argument>${project.build.outputDirectory}</argument>
+                  <argument>${bundle.directory}</argument>
                 </arguments>
               </configuration>
             </execution>
@@ -581,6 +609,9 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
+            <systemPropertyVariables>
+              <test.plain>${test.plain}</test.plain>
+            </systemPropertyVariables>
             <!-- A test that copies the distribution leaves no training run behind. -->
             <environmentVariables>
               <QUOIN_SHARE_CLASSES>use</QUOIN_SHARE_CLASSES>
@@ -602,29 +633,78 @@
 
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
-        <configuration>
-          <release>${maven.compiler.release}</release>
-          <parameters>true</parameters>
-          <compilerArgs>
-            <!-- Each + of strings would be linked by itself when it is first reached: a start reaches hundreds. -->
-            <arg>-XDstringConcat=inline</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
-        <configuration>
-          <argLine>${test.agent} ${test.compiler} ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</argLine>
-          <trimStackTrace>false</trimStackTrace>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- A test that copies the distribution leaves no training run behind. -->
-          <environmentVariables>
-            <QUOIN_SHARE_CLASSES>use</QUOIN_SHARE_CLASSES>
-          </environmentVariables>
-        </configuration>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- Maven removes the classes of a deleted source file, but not the copy of a deleted resource. -->
+          <execution>
+            <?m2e ignore?>
+            <id>earlier-resources</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>classes/**</include>
+                    <include>test-classes/**</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*.class</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <!-- bnd and the Dependency plugin only add files. -->
+          <execution>
+            <id>earlier-bundle</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>bundle/**</include>
+                    <include>carried/**</include>
+                    <include>lib/**</include>
+                    <include>shared/**</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <!--
+            The Compiler plugin notices only the jars that this very build has changed. If an earlier build has changed a constant,
+            the modules that it did not reach would keep the old value. So every jar counts as changed.
+          -->
+          <execution>
+            <id>earlier-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <skip>${keep.jars}</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>*.jar</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
@@ -633,10 +713,13 @@
         <executions>
           <execution>
             <id>manifest</id>
+            <phase>prepare-package</phase>
             <goals>
               <goal>bnd-process</goal>
             </goals>
             <configuration>
+              <outputDir>${bundle.directory}</outputDir>
+              <manifestPath>${bundle.directory}/META-INF/MANIFEST.MF</manifestPath>
               <bnd><![CDATA[
 Bundle-SymbolicName: $<project.groupId>.$<project.artifactId>;singleton:=true
 Bundle-Name: Quoin $<project.artifactId>
@@ -662,12 +745,47 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.14.1</version>
+        <configuration>
+          <release>${maven.compiler.release}</release>
+          <parameters>true</parameters>
+          <compilerArgs>
+            <!-- Each + of strings would be linked by itself when it is first reached: a start reaches hundreds. -->
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${test.phase}</phase>
+          </execution>
+        </executions>
+        <configuration>
+          <argLine>${test.agent} ${test.compiler} ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</argLine>
+          <systemPropertyVariables>
+            <test.plain>${test.plain}</test.plain>
+          </systemPropertyVariables>
+          <trimStackTrace>false</trimStackTrace>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <!-- A test that copies the distribution leaves no training run behind. -->
+          <environmentVariables>
+            <QUOIN_SHARE_CLASSES>use</QUOIN_SHARE_CLASSES>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.0</version>
         <configuration>
+          <classesDirectory>${bundle.directory}</classesDirectory>
           <skipIfEmpty>false</skipIfEmpty>
           <archive>
-            <manifestFile>${project.build.outputDirectory}/META-INF/MANIFEST.MF</manifestFile>
+            <manifestFile>${bundle.directory}/META-INF/MANIFEST.MF</manifestFile>
             <addMavenDescriptor>false</addMavenDescriptor>
           </archive>
         </configuration>
@@ -704,29 +822,21 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
   </build>
 
   <profiles>
+    <!-- -Dci: also the tests that need other programs, or more time than a plain build has. -->
     <profile>
-      <id>tests</id>
+      <id>ci</id>
       <activation>
         <property>
-          <name>tests</name>
+          <name>ci</name>
         </property>
       </activation>
       <properties>
-        <maven.test.skip>false</maven.test.skip>
+        <excludedGroups>long</excludedGroups>
+        <smoke.groups/>
+        <test.plain>false</test.plain>
       </properties>
-      <modules>
-        <module>itests/architecture</module>
-        <module>itests/benchmark</module>
-        <module>itests/history</module>
-        <module>itests/simulation</module>
-        <module>itests/compat</module>
-        <module>itests/osgi</module>
-        <module>itests/operations</module>
-        <module>itests/kubernetes</module>
-        <module>itests/hosts</module>
-      </modules>
     </profile>
-    <!-- -Dfast: without source and Javadoc jars. -->
+    <!-- -Dfast: without source and Javadoc jars, and compiling only what Maven sees as changed. -->
     <profile>
       <id>fast</id>
       <activation>
@@ -735,6 +845,7 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         </property>
       </activation>
       <properties>
+        <keep.jars>true</keep.jars>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
@@ -758,8 +869,9 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         </property>
       </activation>
       <properties>
-        <maven.test.skip>false</maven.test.skip>
         <excludedGroups/>
+        <smoke.groups/>
+        <test.plain>false</test.plain>
       </properties>
     </profile>
     <profile>
@@ -770,9 +882,10 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         </property>
       </activation>
       <properties>
-        <maven.test.skip>false</maven.test.skip>
         <test.compiler>-XX:+TieredCompilation</test.compiler>
         <excludedGroups/>
+        <smoke.groups/>
+        <test.plain>false</test.plain>
       </properties>
     </profile>
     <!-- For itests/coverage, which fetches the agent: JaCoCo in the tests' JVMs, and in the members that they start. -->

@@ -144,6 +144,13 @@
       <artifactId>licenses</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- At run time its packages come from lib.log and settings, which embed them. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -165,6 +172,38 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- The plugins below only add files. The data directory of a member that was started in target/quoin stays. -->
+          <execution>
+            <id>earlier-distribution</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>kar/**</include>
+                    <include>quoin/bin/**</include>
+                    <include>quoin/features/**</include>
+                    <include>quoin/kubernetes/**</include>
+                    <include>quoin/lib/**</include>
+                    <include>quoin/licenses/**</include>
+                    <include>quoin/sdk/**</include>
+                    <include>quoin/shared/**</include>
+                    <include>quoin/system/**</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- bin, etc and features. -->
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>

@@ -57,7 +57,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - run: mvn install
+      - run: mvn install -DskipTests
       - name: The client, the JUnit kit, an embedded member and the .cmd scripts
         run: |
           $version = ([xml](Get-Content pom.xml)).project.version

@@ -53,5 +53,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- What lib.xodus embeds, for an IDE and for the phases before package. -->
+    <dependency>
+      <groupId>org.jetbrains.xodus</groupId>
+      <artifactId>xodus-environment</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

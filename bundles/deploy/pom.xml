@@ -31,6 +31,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc-jars</artifactId>
+      <type>pom</type>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>calls</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>

@@ -14,57 +14,11 @@
   <description>grpc-java as one bundle; Netty, Guava, Gson and Protobuf stay the bundles they are</description>
 
   <dependencies>
-    <!-- Embedded: optional, so that consumers compile against this bundle and get versioned imports. -->
+    <!-- Embedded: optional, so that consumers do not get the classes twice. -->
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-api</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-util</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf-lite</artifactId>
-      <optional>true</optional>
-      <exclusions>
-        <!-- Same package as protobuf-java, another version. -->
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-javalite</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.perfmark</groupId>
-      <artifactId>perfmark-api</artifactId>
+      <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc-jars</artifactId>
+      <type>pom</type>
       <optional>true</optional>
     </dependency>
 

@@ -93,16 +93,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>embedded-licenses</id>
-            <phase>prepare-package</phase>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The second bundle, lib.shared, which has only a manifest. -->
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
@@ -110,6 +100,7 @@
         <executions>
           <execution>
             <id>shared</id>
+            <phase>prepare-package</phase>
             <goals>
               <goal>bnd-process</goal>
             </goals>
@@ -137,6 +128,16 @@
                 <manifestFile>${project.build.directory}/shared/META-INF/MANIFEST.MF</manifestFile>
               </archive>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>embedded-licenses</id>
+            <phase>prepare-package</phase>
           </execution>
         </executions>
       </plugin>

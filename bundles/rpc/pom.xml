@@ -42,6 +42,34 @@
 
   <build>
     <plugins>
+      <!-- protoc does not remove the classes of a message or file that was deleted. A deletion changes the time of its directory. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <?m2e ignore?>
+            <id>earlier-messages</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <dependset>
+                  <sources>
+                    <fileset dir="${project.basedir}/src/main/protobuf"/>
+                    <dirset dir="${project.basedir}/src/main/protobuf"/>
+                  </sources>
+                  <targets>
+                    <fileset dir="${project.build.directory}" includes="generated-sources/**,protobuf-maven-plugin/**/*.json"/>
+                  </targets>
+                </dependset>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>

@@ -163,6 +163,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Other modules depend on it, also in a build without tests. -->
+              <skip>false</skip>
               <includes>
                 <include>dev/quoin/backend/MemoryBackends*.class</include>
                 <include>dev/quoin/mvcc/SmallStores*.class</include>

@@ -57,7 +57,7 @@
             <configuration>
               <mainClass>dev.quoin.settings.MetatypeFile</mainClass>
               <classpathScope>compile</classpathScope>
-              <arguments>${project.build.outputDirectory}/OSGI-INF/metatype</arguments>
+              <arguments>${bundle.directory}/OSGI-INF/metatype</arguments>
             </configuration>
           </execution>
         </executions>

@@ -60,6 +60,7 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <archive combine.self="override">
             <addMavenDescriptor>false</addMavenDescriptor>
           </archive>

@@ -13,6 +13,8 @@
   <description>The built distribution beside the real etcd</description>
 
   <properties>
+    <test.phase>integration-test</test.phase>
+    <groups>${smoke.groups}</groups>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -22,6 +22,7 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <archive combine.self="override">
             <addMavenDescriptor>false</addMavenDescriptor>
           </archive>

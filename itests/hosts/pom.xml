@@ -13,6 +13,8 @@
   <description>Quoin in other people's applications, which are built outside the reactor</description>
 
   <properties>
+    <test.phase>integration-test</test.phase>
+    <groups>${smoke.groups}</groups>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -36,6 +38,12 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>lib.grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc-jars</artifactId>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -13,6 +13,7 @@
   <description>The built operator against a real Kubernetes node</description>
 
   <properties>
+    <test.phase>integration-test</test.phase>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -62,6 +63,12 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>lib.grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc-jars</artifactId>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>

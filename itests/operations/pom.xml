@@ -13,6 +13,8 @@
   <description>The built distribution while its bundles are stopped, started, updated and reverted by bin/quoin</description>
 
   <properties>
+    <test.phase>integration-test</test.phase>
+    <groups>${smoke.groups}</groups>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -67,6 +69,12 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>lib.grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc-jars</artifactId>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>

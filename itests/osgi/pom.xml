@@ -13,6 +13,8 @@
   <description>The bundles of the features in a running framework: started in any order, stopped, started again</description>
 
   <properties>
+    <test.phase>integration-test</test.phase>
+    <groups>${smoke.groups}</groups>
     <without.equinox>true</without.equinox>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <bnd.skip>true</bnd.skip>
@@ -108,7 +110,7 @@
         <executions>
           <execution>
             <id>containers</id>
-            <phase>generate-test-resources</phase>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -184,7 +186,7 @@
         <executions>
           <execution>
             <id>memory</id>
-            <phase>initialize</phase>
+            <phase>package</phase>
             <goals>
               <goal>clean</goal>
             </goals>
@@ -206,7 +208,7 @@
         <executions>
           <execution>
             <id>memory</id>
-            <phase>generate-test-resources</phase>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>features-add-to-repository</goal>
             </goals>
@@ -245,7 +247,7 @@
           <!-- With -Dfull, what every container has to do, in Equinox too; QuoinOptionTest always starts a member there. -->
           <execution>
             <id>equinox</id>
-            <phase>test</phase>
+            <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>

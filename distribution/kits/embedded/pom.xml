@@ -15,6 +15,7 @@
 
   <!-- Not installed in a framework: a plain jar that carries the distribution. -->
   <properties>
+    <test.phase>integration-test</test.phase>
     <quoin.home>${project.basedir}/../../target/quoin</quoin.home>
   </properties>
 
@@ -74,7 +75,7 @@
         <executions>
           <execution>
             <id>distribution</id>
-            <phase>process-resources</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -82,7 +83,7 @@
               <descriptors>
                 <descriptor>src/main/assembly/distribution.xml</descriptor>
               </descriptors>
-              <outputDirectory>${project.build.outputDirectory}/dev/quoin/embedded/runtime</outputDirectory>
+              <outputDirectory>${bundle.directory}/dev/quoin/embedded/runtime</outputDirectory>
               <finalName>distribution</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
@@ -103,6 +104,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <classesDirectory>${bundle.directory}</classesDirectory>
           <!-- Without the parent's system property for Netty, which an application does not have. -->
           <argLine>${test.agent} ${test.compiler} ${test.heap} -XX:+UseSerialGC</argLine>
         </configuration>

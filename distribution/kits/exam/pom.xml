@@ -14,6 +14,7 @@
   <description>Quoin as one Pax Exam option, in Felix, Equinox or Karaf</description>
 
   <properties>
+    <test.phase>integration-test</test.phase>
     <quoin.home>${project.basedir}/../../target/quoin</quoin.home>
   </properties>
 
@@ -131,7 +132,7 @@
         <executions>
           <execution>
             <id>equinox</id>
-            <phase>generate-resources</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -156,7 +157,7 @@
         <executions>
           <execution>
             <id>karaf</id>
-            <phase>generate-resources</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>features-add-to-repository</goal>
             </goals>
@@ -176,7 +177,7 @@
         <executions>
           <execution>
             <id>carried</id>
-            <phase>process-resources</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -184,7 +185,7 @@
               <descriptors>
                 <descriptor>src/main/assembly/carried.xml</descriptor>
               </descriptors>
-              <outputDirectory>${project.build.outputDirectory}/dev/quoin/exam</outputDirectory>
+              <outputDirectory>${bundle.directory}/dev/quoin/exam</outputDirectory>
               <finalName>carried</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
@@ -199,6 +200,12 @@
           <archive>
             <recompressAddedZips>false</recompressAddedZips>
           </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classesDirectory>${bundle.directory}</classesDirectory>
         </configuration>
       </plugin>
     </plugins>

@@ -15,6 +15,7 @@
 
   <!-- Not installed in a framework: a plain jar that carries the distribution and needs JUnit alone. -->
   <properties>
+    <test.phase>integration-test</test.phase>
     <jetcd.version>0.8.7</jetcd.version>
   </properties>
 
@@ -64,14 +65,6 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>../embedded/target/classes</directory>
-        <includes>
-          <include>dev/quoin/embedded/runtime/*</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
@@ -82,6 +75,12 @@
           <archive>
             <recompressAddedZips>false</recompressAddedZips>
           </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classesDirectory>${bundle.directory}</classesDirectory>
         </configuration>
       </plugin>
     </plugins>

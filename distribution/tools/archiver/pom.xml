@@ -65,6 +65,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>lib.grpc-jars</artifactId>
+      <type>pom</type>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>env</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -285,6 +291,12 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>backend.memory</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client.transport</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the scripts use and make a class cache. The JVM is a mock; {@link DistributionIT} has the real one. */
+@Tag("ci")
 class ClassCacheIT {
     private static final Path BUILT = Path.of(System.getProperty("quoin.home"));
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The built distribution: its list against its files, and one member's life as a process. */
+@Tag("ci")
 class DistributionIT {
     private static final Path HOME = Path.of(System.getProperty("quoin.home"));
     private static final String ETCD = HOME.resolve("bin/etcd").toString();

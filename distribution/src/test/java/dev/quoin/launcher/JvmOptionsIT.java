@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The options that the scripts give to the JVM, which is a mock that prints them. */
+@Tag("ci")
 class JvmOptionsIT {
     private static final Path BUILT = Path.of(System.getProperty("quoin.home"));
     private static final List<String> PROGRAMS = List.of(

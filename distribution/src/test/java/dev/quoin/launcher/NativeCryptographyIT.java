@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Mutual TLS with each type of key, for the CA, the member and the client, under the native provider. The member has no usable
  * temporary directory. {@code QUOIN_JAVA} chooses its JVM.
  */
+@Tag("ci")
 class NativeCryptographyIT {
     private static final Map<String, String> KEYS = Map.of(
             "RSA", "rsa:2048",

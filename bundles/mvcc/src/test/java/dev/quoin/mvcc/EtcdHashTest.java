@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same history in a real etcd and here has the same hashes, from 3.5 on those that compactions leave, too. */
+@Tag("ci")
 class EtcdHashTest {
 
     private static final long LEASE = 0x1234;

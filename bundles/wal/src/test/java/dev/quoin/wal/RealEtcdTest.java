@@ -30,6 +30,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * appends to it, and what it appended is read here. Skipped where there is no etcd, except in CI.
  */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class RealEtcdTest {
 
     private static final long MEMBER = 0x8211f1d0f64f3269L;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The real etcd reads the same files. Each has an election timeout that is too long, so both programs end before they listen,
  * and their message shows the number that they have read.
  */
+@Tag("ci")
 class ConfigFileBesideEtcdTest {
     private static final String KEY = "election-timeout";
     private static final String LINE = KEY + ": 60000\n";

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the distribution ships for Kubernetes, without a cluster. */
+@Tag("ci")
 final class CommandTest {
     private static final String OPERATOR = Programs.quoin("etcd-operator");
     private static final String CREATE_ROLE =

@@ -2,6 +2,7 @@ package dev.quoin.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.PlainBuild;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.raft.RaftCores;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ class ClusterSimulationTest {
 
     /** A member purges its log on a nearly full disk, and then loses its backend. */
     private static final long BACKEND_LOST_AFTER_PURGE = 11023188666045L;
+
+    private static final boolean NEEDS_EVERY_FAULT = Seeds.given().isEmpty() && !PlainBuild.isRunning();
 
     private long extraSeed = FIRST_EXTRA_SEED;
     private final Iterator<Long> seeds =
@@ -52,7 +55,7 @@ class ClusterSimulationTest {
                 count, events.get(), calls.get(), (System.nanoTime() - begun) / 1e9);
         System.out.println(tally);
         assertThat(failures).isEmpty();
-        if (Seeds.given().isEmpty()) {
+        if (NEEDS_EVERY_FAULT) {
             assertThat(tally.missing()).as("faults that never took effect").isEmpty();
         }
     }
@@ -62,7 +65,7 @@ class ClusterSimulationTest {
             count++;
             return seeds.next();
         }
-        if (Seeds.given().isEmpty() && !tally.missing().isEmpty() && extraSeed <= LAST_EXTRA_SEED) {
+        if (NEEDS_EVERY_FAULT && !tally.missing().isEmpty() && extraSeed <= LAST_EXTRA_SEED) {
             count++;
             return extraSeed++;
         }

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation finds mistakes in Raft: what it would be worth nothing without. */
+@Tag("ci")
 class MutationTest {
 
     private static final int SEEDS_MAX = 2_000;

@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cleans files of very small records in a JVM whose heap does not hold the live records of one file. */
+@Tag("ci")
 class CleanerHeapTest {
     private static final int RECORDS = 500_000;
     private static final int BATCH_RECORDS = 10_000;

@@ -73,7 +73,7 @@ class NothingLeftTest {
                         "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=" + temporary,
                         "-cp",
-                        String.join(File.pathSeparator, "target/classes", "target/test-classes"),
+                        String.join(File.pathSeparator, "target/bundle", "target/test-classes"),
                         Forgetful.class.getName())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

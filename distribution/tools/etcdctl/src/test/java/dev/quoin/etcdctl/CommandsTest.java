@@ -31,12 +31,14 @@ import java.util.stream.IntStream;
 import javax.naming.Context;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that run until interrupted, and what our etcdctl adds, against two real etcds. */
 @Timeout(120)
+@Tag("ci")
 class CommandsTest {
     private static Server source;
     private static Server destination;

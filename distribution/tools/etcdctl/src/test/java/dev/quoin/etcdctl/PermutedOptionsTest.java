@@ -25,12 +25,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Each command of the real etcdctl (up to 3.5), with the options that its help lists, in random forms and places: ours
  * sends the same first request and ends with the same code. A seed takes a tenth of the commands. Those that work on files
  * are compared in {@code ctl}.
  */
+@Tag("ci")
 class PermutedOptionsTest {
     private static final int SHARES = 10;
     private static final String INPUT = "value(`k\\`) = `a \"b\"`\n\n--prefix=true get k\np k \"v w\"\n\n\n";

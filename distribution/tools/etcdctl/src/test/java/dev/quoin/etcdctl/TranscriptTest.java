@@ -22,12 +22,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Our etcdctl and the real one run the same script against a new real etcd on the same ports: output and exit codes agree. */
 @Timeout(600)
+@Tag("ci")
 class TranscriptTest {
     private static final Pattern LINE = Pattern.compile("(?:3\\.(\\d): )?(\\* )?(.*?)(?: < (\".*\"))?");
     private static final Pattern ID = Pattern.compile(

@@ -61,7 +61,7 @@ record BuiltBundle(String name, Path directory, Manifest manifest) {
     }
 
     private static Path manifestOf(Path folder) {
-        return folder.resolve("target/classes/META-INF/MANIFEST.MF");
+        return folder.resolve("target/bundle/META-INF/MANIFEST.MF");
     }
 
     /** Whether golden files are to be rewritten; {@code -Drewrite} alone arrives as {@code true}. */
@@ -78,7 +78,7 @@ record BuiltBundle(String name, Path directory, Manifest manifest) {
     }
 
     Path classes() {
-        return directory.resolve("target/classes");
+        return directory.resolve("target/bundle");
     }
 
     /** The bundle's own root package. */

@@ -12,7 +12,7 @@ import org.assertj.core.util.diff.DiffUtils;
 /** Something of the build as it was reviewed last, line by line: a change of it is a changed file. */
 record Golden(Path file) {
     private static final String ADVICE =
-            "Intended? `mvn -Dtests -f itests/architecture/pom.xml verify -Drewrite` rewrites the file, for review.\n";
+            "Intended? `mvn -f itests/architecture/pom.xml verify -Drewrite` rewrites the file, for review.\n";
 
     /** Compares what was built now, or takes it for reviewed where that is wanted. */
     void check(List<String> now) throws IOException {

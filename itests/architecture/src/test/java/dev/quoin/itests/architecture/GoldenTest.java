@@ -21,7 +21,7 @@ final class GoldenTest {
                 +  disk 2.0
                  Export-Package
                 +  log
-                Intended? `mvn -Dtests -f itests/architecture/pom.xml verify -Drewrite` rewrites the file, for review.
+                Intended? `mvn -f itests/architecture/pom.xml verify -Drewrite` rewrites the file, for review.
                 """);
     }
 

@@ -31,7 +31,7 @@ class DifferentialApplyTest {
     }
 
     @ParameterizedTest(
-            name = "mvn -Dtests -f itests/compat/pom.xml verify -Dtest=DifferentialApplyTest -Dseed={0} -Dreleases={1}")
+            name = "mvn -f itests/compat/pom.xml verify -Dtest=DifferentialApplyTest -Dseed={0} -Dreleases={1}")
     @MethodSource("seeds")
     void comesToTheSameState(long seed, Release release, @TempDir Path directory) throws Exception {
         RandomLog log = new RandomLog(seed, release);

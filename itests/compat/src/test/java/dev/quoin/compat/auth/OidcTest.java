@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class OidcTest {
     }
 
     @Test
+    @Tag("smoke")
     void theGatewayAndTheConsoleTakeTheToken() throws Exception {
         String login = "{\"name\": \"any\", \"password\": \"" + alice + "\"}";
         assertThat(post("/v3/auth/authenticate", login, "")).contains("\"token\":\"" + alice + "\"");

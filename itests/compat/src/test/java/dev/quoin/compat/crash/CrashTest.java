@@ -44,7 +44,7 @@ class CrashTest {
         return Seeds.timed(RUNS);
     }
 
-    @ParameterizedTest(name = "mvn -Dtests -f itests/compat/pom.xml verify -Dtest=CrashTest -Dseed={0}")
+    @ParameterizedTest(name = "mvn -f itests/compat/pom.xml verify -Dtest=CrashTest -Dseed={0}")
     @MethodSource("seeds")
     void keepsWhatItAcknowledged(long seed, @TempDir Path directory) throws Exception {
         Random random = new Random(seed);

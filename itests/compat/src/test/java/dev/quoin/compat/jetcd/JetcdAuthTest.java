@@ -15,10 +15,12 @@ import io.etcd.jetcd.watch.WatchResponse;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd manages users, and reads, writes, watches and locks as one. */
+@Tag("smoke")
 class JetcdAuthTest {
     @Test
     void worksWithCredentials(@TempDir Path directory) throws Exception {

@@ -41,7 +41,7 @@ class ManualTest {
         assertThat(output).contains("greeting\nhello\n", "mvstore");
         assertThat(page.unused())
                 .as("the build and LocalClusterTest run these")
-                .containsExactly("mvn package", "bin/etcd-local-cluster");
+                .containsExactly("mvn package -DskipTests", "bin/etcd-local-cluster");
     }
 
     @Test

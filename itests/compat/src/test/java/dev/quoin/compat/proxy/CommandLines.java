@@ -44,7 +44,7 @@ public final class CommandLines {
     }
 
     /** The flags of a member that listens on its client port and on the given peer port. */
-    static List<String> member(String name, int peerPort, String... more) {
+    public static List<String> member(String name, int peerPort, String... more) {
         String client = "http://127.0.0.1:PORT";
         String peer = "http://127.0.0.1:" + peerPort;
         List<String> flags = new ArrayList<>(List.of(

@@ -2,6 +2,7 @@ package dev.quoin.compat.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.PlainBuild;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
@@ -11,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("smoke")
 class SessionTest {
 
     private static final Path TRANSCRIPTS = Path.of("target", "session");
@@ -30,6 +33,9 @@ class SessionTest {
     /** Scripts that run against a real server; with {@code -Drecord} its answers are recorded. */
     static List<Arguments> live() {
         List<Arguments> sessions = new ArrayList<>();
+        if (PlainBuild.isRunning()) {
+            return sessions;
+        }
         for (Release release : RECORD ? Release.NEWER : Release.tested()) {
             for (String name : scripts()) {
                 Script script = Script.read(name, release);
@@ -52,12 +58,19 @@ class SessionTest {
             for (Release release : Release.NEWER) {
                 Recording recording = new Recording(release, Script.read(name, release));
                 Recording next = new Recording(new Release(release.minor() + 1), recording.script());
+                if (PlainBuild.isRunning() && needsEtcdctl(recording.script())) {
+                    continue;
+                }
                 if (recording.exists() && !(next.exists() && next.text().equals(recording.text()))) {
                     sessions.add(Arguments.of(name, release, false));
                 }
             }
         }
         return sessions;
+    }
+
+    private static boolean needsEtcdctl(Script script) {
+        return script.steps().stream().anyMatch(step -> step.verb().equals("etcdctl"));
     }
 
     @ParameterizedTest(name = "{0} at {1}, real server: {2}")

@@ -22,6 +22,7 @@ final class GuideTest {
     Path temporary;
 
     @Test
+    @Tag("smoke")
     void showsTheFilesAsTheyAreInTheExample() throws IOException {
         assertThat(page().files())
                 .isNotEmpty()

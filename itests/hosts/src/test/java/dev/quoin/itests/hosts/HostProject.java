@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class HostProject {
     private final Path directory;
 
-    private HostProject(Path directory) {
+    HostProject(Path directory) {
         this.directory = directory;
     }
 

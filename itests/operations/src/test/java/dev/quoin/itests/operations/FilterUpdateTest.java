@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ final class FilterUpdateTest {
     }
 
     @Test
+    @Tag("smoke")
     void noPutPassesWhileItOrItsDependencyIsUpdatedOrAnUpdateFails() throws Exception {
         List<String> answers = new ArrayList<>();
         answers.addAll(putsDuring(FORBIDDEN, 0, "bundle", "update", GuardBundle.NAME));

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a distribution's features do not name is neither on disk nor in memory.  */
+@Tag("smoke")
 final class FeatureChoiceTest {
     /** What the distribution's build leaves in system/ for api-v3 and storage-memory. */
     private static final Path MEMORY_SYSTEM = Path.of(System.getProperty("quoin.memory.system"));

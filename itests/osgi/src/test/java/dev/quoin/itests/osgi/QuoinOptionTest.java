@@ -10,10 +10,12 @@ import dev.quoin.exam.QuoinOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quoin-exam} without Pax Exam's runner; {@link ExamplesTest} uses it with the runner. */
+@Tag("smoke")
 final class QuoinOptionTest {
     @TempDir
     Path directory;

@@ -10,7 +10,8 @@ public final class EtcdLevel {
 
     private static final Pattern VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+)\\.");
 
-    public static final String NAME = read();
+    /** A plain build has no etcd, and takes the level of the one in CI. */
+    public static final String NAME = PlainBuild.isRunning() ? "3.4" : read();
 
     /** Tells it to Quoin. */
     public static final String FLAG = "--compatibility-level=" + NAME;

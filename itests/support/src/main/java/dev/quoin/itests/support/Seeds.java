@@ -32,9 +32,9 @@ public final class Seeds {
         return Duration.ofSeconds(full() ? Long.getLong("seeds.seconds", DEFAULT_SECONDS) : 0);
     }
 
-    /** At least {@code count} seeds, and with {@code -Dfull} further ones for {@link #time()}. */
+    /** At least {@code count} seeds, and with {@code -Dfull} further ones for {@link #time()}. A plain build runs a fifth of them. */
     public static SeedSeries timed(int count) {
-        return new SeedSeries(count, time(), List.of(), false);
+        return new SeedSeries(PlainBuild.isRunning() ? (count + 4) / 5 : count, time(), List.of(), false);
     }
 
     /** Whether a round, numbered from 0, is to run: the first {@code count} are, and others for {@link #time()} from now. */

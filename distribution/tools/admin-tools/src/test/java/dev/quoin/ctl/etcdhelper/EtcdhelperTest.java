@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class EtcdhelperTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
+    @Tag("ci")
     void listsGetsAndDumpsAcrossPages(@TempDir Path directory) throws IOException {
         SystemEtcd.assumeInstalled();
         try (Server etcd = SystemEtcd.start(directory, "--max-txn-ops=3000");

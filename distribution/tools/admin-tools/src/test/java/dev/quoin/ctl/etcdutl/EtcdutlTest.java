@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class EtcdutlTest {
         "snapshot restore file --b, --bump-revision",
         "defrag --data-dir snapshot --w, --wal-dir --write-out"
     })
+    @Tag("ci")
     void bashCompletesCommandsAndOptions(String typed, String candidates) throws IOException {
         StringWriter script = new StringWriter();
         Etcdutl.commandLine(Map.of()).setOut(new PrintWriter(script)).execute("completion", "bash");

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The commands of the real {@code etcdutl}, with the options that its help lists in random forms and places, have the same
  * effect here. Beside etcd 3.4, which has no such tool, those of {@code etcdctl snapshot} are compared.
  */
+@Tag("ci")
 class PermutedOptionsTest {
     private static final Path REAL = SystemEtcd.CLIENT.resolveSibling(EtcdLevel.from3(5) ? "etcdutl" : "etcdctl");
     private static final String PEER = "http://127.0.0.1:1";

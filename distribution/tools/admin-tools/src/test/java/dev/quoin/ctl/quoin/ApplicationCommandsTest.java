@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quoin config} and {@code quoin singleton} on keys that the test writes. The first of them has revision 2. */
+@Tag("ci")
 final class ApplicationCommandsTest {
     private Server etcd;
     private Client client;

@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's calls against a real etcd. */
+@Tag("ci")
 final class GrpcEtcdAdminTest {
     private static final Login ROOT = new Login("root", "hunter2");
 

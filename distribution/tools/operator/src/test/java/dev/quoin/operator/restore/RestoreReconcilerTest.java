@@ -17,11 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores that succeed, fail and are interrupted. */
+@Tag("ci")
 final class RestoreReconcilerTest extends RestoreFixture {
     @Test
     void replacesTheMembersOnlyAfterTheClustersReconcilerHasPaused() throws IOException {

@@ -8,12 +8,14 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore does not start what it cannot finish, and there is a way back from one that stopped. */
+@Tag("ci")
 final class RestoreSafetyTest extends RestoreFixture {
     @ParameterizedTest
     @ValueSource(strings = {"pods", "persistentvolumeclaims", "secrets"})

@@ -58,7 +58,7 @@ final class Journal {
                 seed %d, after these faults:
                   %s
                 logs: %s
-                replay: mvn -Dtests%s -f itests/operations/pom.xml test -Dtest=TortureTest -Dquoin.home=%s \
+                replay: mvn%s -f itests/operations/pom.xml verify -Dtest=TortureTest -Dquoin.home=%s \
                 -Dseed=%d -Dtorture.faults=%d -Dseeds.seconds=0""".formatted(
                 seed, String.join("\n  ", lines), logs, Plan.FULL ? " -Dfull" : "", Distribution.HOME, seed, faults());
     }
