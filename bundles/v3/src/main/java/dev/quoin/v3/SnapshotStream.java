@@ -25,9 +25,6 @@ final class SnapshotStream {
     /** Bytes of the database in one message, as in etcd. */
     private static final int PIECE_BYTES = 32 * 1024;
 
-    /** Bytes that may wait in the transport. With gRPC's default, the sending thread would sleep after every message. */
-    private static final int READY_BYTES = 16 * PIECE_BYTES;
-
     /** Time after which the call is reset if its client reads nothing. */
     private static final int STALL_SECONDS_MAX = 60;
 
@@ -49,7 +46,6 @@ final class SnapshotStream {
     SnapshotStream(ServerCall<?, SnapshotResponse> call, BooleanSupplier contended) {
         this.call = call;
         this.contended = contended;
-        call.setOnReadyThreshold(READY_BYTES);
     }
 
     /** Sends the whole image and ends the call; returns when that is done or the client is gone. */
