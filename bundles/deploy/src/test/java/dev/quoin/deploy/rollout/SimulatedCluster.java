@@ -75,12 +75,16 @@ final class SimulatedCluster {
 
     /** Does what the command does. */
     void publish(Content content, Content previous) {
+        publish(Deployment.Purpose.APPLY, content, previous);
+    }
+
+    void publish(Deployment.Purpose purpose, Content content, Content previous) {
         List<SimulatedMember> up =
                 members.stream().filter(member -> member.process != null).toList();
         up.forEach(member -> content.bundles().forEach(jar -> member.jars.add(jar.sha256())));
         last = new Deployment(
                 Deployment.FORMAT,
-                Deployment.Purpose.APPLY,
+                purpose,
                 name,
                 last.serial() + 1,
                 content,

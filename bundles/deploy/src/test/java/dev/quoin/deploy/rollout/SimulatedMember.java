@@ -42,6 +42,15 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     /** Whether that change ends the process, in place of reporting its failure. */
     boolean dies;
 
+    /** Whether the check after the last step fails for a new deployment. */
+    boolean failsCheck;
+    /** Whether a running bundle refuses an update, as it does one to a version with fewer components. */
+    boolean updatesOnlyStopped;
+    /** Whether a secret that the configurations need is missing. */
+    boolean lacksSecret;
+    /** Whether its requests to the other members' deployment pages get no answer. */
+    boolean unanswered;
+
     boolean learner;
     /** Null while the process is down. */
     Reconciler process;
@@ -49,6 +58,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     long downSince;
     long restartAt;
     String gate = "down";
+    List<String> required = List.of();
 
     private final SimulatedCluster cluster;
     private LocalState state = LocalState.NEW;
@@ -142,18 +152,14 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
         cluster.interleave();
         return cluster.members.stream()
                 .filter(other -> other != this)
-                .map(SimulatedMember::asPeer)
+                .map(other -> other.asPeer(unanswered || other.process == null))
                 .toList();
     }
 
-    private Peer asPeer() {
+    private Peer asPeer(boolean silent) {
         Peer.Contact absent = cluster.now - downSince < 60_000 ? Peer.Contact.SUSPECT : Peer.Contact.DOWN;
         return new Peer(
-                id,
-                id,
-                learner,
-                process == null ? absent : Peer.Contact.FOLLOWS,
-                process == null ? Progress.NONE : process.progress());
+                id, id, learner, silent ? absent : Peer.Contact.FOLLOWS, silent ? Progress.NONE : process.progress());
     }
 
     @Override
@@ -216,6 +222,11 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
             }
             throw new DeployException("it does not work here");
         }
+        if (updatesOnlyStopped
+                && change.kind() == Change.Kind.UPDATE
+                && inventory.bundles().get(change.name()).active()) {
+            throw new DeployException("a component would be lost");
+        }
         effect(() -> inventory = inventory.after(change));
     }
 
@@ -227,7 +238,10 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void configure(Content content) {
+    public void configure(Content content) throws DeployException {
+        if (lacksSecret) {
+            throw new DeployException("a secret is missing");
+        }
         effect(() -> configurations.putAll(content.configurations()));
     }
 
@@ -242,7 +256,10 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void verify(Content content, List<String> excused) {
+    public void verify(Content content, List<String> excused) throws DeployException {
+        if (failsCheck && state.outcome() != Outcome.FAILED) {
+            throw new DeployException("a component has failed");
+        }
         assertThat(runs(content)).isTrue();
     }
 
@@ -252,5 +269,6 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
                 .as("requests would wait for %s", requiredFilters)
                 .isTrue();
         gate = reason;
+        required = requiredFilters;
     }
 }

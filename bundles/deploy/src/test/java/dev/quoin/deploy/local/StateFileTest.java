@@ -1,0 +1,51 @@
+package dev.quoin.deploy.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.SignedDeployment;
+import dev.quoin.deploy.rollout.LocalState;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StateFileTest {
+    private static final LocalState ACCEPTED = new LocalState(
+            new SignedDeployment("document", "signature"),
+            Outcome.ROLLING,
+            "",
+            true,
+            Content.EMPTY,
+            7,
+            LocalState.NEW.intent(),
+            LocalState.NEW.undo());
+
+    private final Services services = new Services(() -> false);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aRestartFindsWhatWasSaved() throws Exception {
+        new StateFile(directory, services).save(ACCEPTED);
+        assertThat(new StateFile(directory, services).get()).isEqualTo(ACCEPTED);
+    }
+
+    @Test
+    void aDamagedFileIsNotTakenForANewMembers() throws Exception {
+        Files.writeString(directory.resolve("state.json"), "{}");
+        assertThatThrownBy(() -> new StateFile(directory, services)).hasMessageContaining("if it is damaged");
+    }
+
+    @Test
+    void aStoppedBundleCannotOverwriteItsSuccessorsState() throws Exception {
+        StateFile file = new StateFile(directory, services);
+        services.stop();
+        assertThatThrownBy(() -> file.save(ACCEPTED)).isInstanceOf(CancellationException.class);
+        assertThat(directory).isEmptyDirectory();
+    }
+}

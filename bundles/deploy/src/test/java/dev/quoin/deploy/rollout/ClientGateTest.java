@@ -1,0 +1,114 @@
+package dev.quoin.deploy.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.deploy.format.Artifact;
+import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.Deployment;
+import dev.quoin.deploy.format.Setting;
+import dev.quoin.deploy.format.Sha256;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When a member serves clients, and which filters it then requires. */
+final class ClientGateTest {
+    private static final long FOR_LONG = 10_000_000;
+    private static final Content FIRST = filter(1);
+    private static final Content SECOND = filter(2);
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1, 3);
+    private final SimulatedMember member = cluster.members.get(0);
+
+    @BeforeEach
+    void deploy() {
+        cluster.settle();
+        cluster.publish(FIRST, Content.EMPTY);
+        cluster.settle();
+    }
+
+    @Test
+    void aRequiredFilterStaysRequiredAndClientsAreServedThroughoutAnUpdate() {
+        cluster.publish(SECOND, FIRST);
+        cluster.runUntil(() -> {
+            assertThat(member.required).containsExactly("filter");
+            assertThat(member.gate).isEmpty();
+            return member.runs(SECOND) && member.process.isSettled();
+        });
+    }
+
+    @Test
+    void aRestartedMemberHoldsItsClientsUntilItCanReadItsSecret() {
+        member.lacksSecret = true;
+        member.stop(0);
+        cluster.run(3_000);
+        assertThat(member.gate).contains("a secret is missing");
+        member.lacksSecret = false;
+        cluster.run(3_000);
+        assertThat(member.gate).isEmpty();
+        assertThat(member.runs(FIRST)).isTrue();
+    }
+
+    @Test
+    void aMemberThatRestartsDuringARolloutServesWithThePreviousContent() {
+        cluster.publish(SECOND, FIRST);
+        member.stop(0);
+        cluster.runUntil(() -> member.gate.isEmpty());
+        assertThat(member.runs(FIRST)).isTrue();
+    }
+
+    @Test
+    void aMemberThatMissedARolloutNeverServesWithThePreviousContent() {
+        cluster.add("m3");
+        cluster.add("m4");
+        cluster.settle();
+        member.stop(FOR_LONG);
+        cluster.publish(SECOND, FIRST);
+        cluster.settle();
+        cluster.run(3_000);
+        cluster.promised = SECOND;
+        member.unanswered = true;
+        member.restartAt = 0;
+        cluster.runUntil(() -> member.gate.isEmpty());
+    }
+
+    @Test
+    void aNewMemberDoesNotBelieveADeletedKeyWhileNoPeerAnswers() {
+        cluster.document = "";
+        cluster.promised = FIRST;
+        SimulatedMember joiner = cluster.add("joiner");
+        joiner.unanswered = true;
+        cluster.run(3_000);
+        assertThat(joiner.gate).contains("does not run the cluster's deployment");
+        joiner.unanswered = false;
+        cluster.settle();
+    }
+
+    @Test
+    void aMemberWhoseCheckFailsReturnsEvenWithoutAQuorum() {
+        member.failsCheck = true;
+        cluster.publish(SECOND, FIRST);
+        cluster.runUntil(() -> member.runs(SECOND));
+        cluster.members.subList(1, 3).forEach(other -> other.stop(FOR_LONG));
+        cluster.run(10_000);
+        assertThat(member.get().failure()).contains("a component has failed");
+        assertThat(member.runs(FIRST)).isTrue();
+    }
+
+    @Test
+    void aRollbackHoldsClientsWhileItHasStoppedTheFilter() {
+        cluster.members.forEach(each -> each.updatesOnlyStopped = true);
+        cluster.publish(Deployment.Purpose.ROLLBACK, SECOND, FIRST);
+        cluster.runUntil(() -> !member.inventory.bundles().get("filter").active());
+        assertThat(member.gate).isNotEmpty();
+        cluster.settle();
+        assertThat(member.runs(SECOND)).isTrue();
+    }
+
+    private static Content filter(int version) {
+        Artifact jar = new Artifact("filter", version + ".0.0", Sha256.of("filter" + version), 1, List.of());
+        Setting secret = new Setting(Setting.Kind.ENV, List.of("SECRET_" + version));
+        return new Content(List.of(jar), Map.of("filter", Map.of("password", secret)), List.of("filter"), "");
+    }
+}
