@@ -10,18 +10,23 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Security;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERBitString;
@@ -140,6 +145,28 @@ final class ClientTlsTest {
                 .isPositive();
         assertThatThrownBy(() -> put(endpoint, tls("sec1", "sec1", false), 1))
                 .hasStackTraceContaining("No subject alternative names matching IP address 127.0.0.1");
+    }
+
+    @Test
+    void itsContextVerifiesTheServerOnASocketToo() throws IOException {
+        ClientTls tls = tls("sec1", "sec1", false);
+        assertThat(put("localhost:" + port, tls, 60)).isPositive();
+        handshake(tls, "localhost");
+        handshake(tls, "shop_etcd_1");
+        assertThatThrownBy(() -> handshake(tls, "other")).hasCauseInstanceOf(CertificateException.class);
+        ClientTls foreign = ClientTls.fromFiles(files.resolve("pkcs8.crt"), null, null, false);
+        assertThatThrownBy(() -> handshake(foreign, "localhost")).hasCauseInstanceOf(CertificateException.class);
+    }
+
+    private static void handshake(ClientTls tls, String name) throws IOException {
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port);
+                SSLSocket socket =
+                        (SSLSocket) tls.sslContext().getSocketFactory().createSocket(plain, name, port, true)) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+        }
     }
 
     @Test

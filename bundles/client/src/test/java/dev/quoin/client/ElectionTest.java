@@ -1,0 +1,173 @@
+package dev.quoin.client;
+
+import static dev.quoin.client.ScriptedMember.at;
+import static dev.quoin.client.ScriptedMember.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.ResponseOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import dev.quoin.rpc.mvccpb.Event;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Candidates and observers while calls fail and history is compacted. A lock has the same queue. */
+final class ElectionTest {
+    private static final long NOW = 10;
+    private static final KeyValue FIRST = candidate(1);
+    private static final KeyValue SECOND = candidate(2);
+    private static final KeyValue OWN = candidate(3);
+    private static final WatchResponse COMPACTED =
+            WatchResponse.newBuilder().setCanceled(true).setCompactRevision(20).build();
+
+    private final ScriptedMember member = new ScriptedMember();
+    private final Client client = member.client().failoverTimeout(Duration.ZERO).build();
+    private final Election election = client.election("e");
+    private final List<KeyValue> leaders = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    @Test
+    void aCandidateLooksAgainAfterADeletionOrACompaction() throws Exception {
+        CompletableFuture<Ownership> campaign = campaign();
+        created();
+        ahead(SECOND);
+        watch().send(deletion(SECOND));
+        ahead(FIRST);
+        watch().send(COMPACTED);
+        assertThat(campaign).isNotDone();
+        ahead();
+        assertThat(campaign).isCompletedWithValueMatching(owner -> owner.fencingToken() == OWN.getCreateRevision());
+    }
+
+    @Test
+    void aCandidateWhoseKeyIsGoneDoesNotLead() throws Exception {
+        CompletableFuture<Ownership> campaign = campaign();
+        created();
+        txn().answer(TxnResponse.newBuilder().setSucceeded(false).build());
+        assertThat(failure(campaign)).isEqualTo(Status.Code.ABORTED);
+    }
+
+    @Test
+    void aCampaignOutlastsAnOutage() throws Exception {
+        CompletableFuture<Ownership> campaign = campaign();
+        txn().end(Status.UNAVAILABLE);
+        created();
+        txn().end(Status.UNAVAILABLE);
+        ahead();
+        assertThat(campaign).succeedsWithin(Await.LIMIT);
+    }
+
+    @Test
+    void aCandidateThatMayNotWatchFailsAndLeavesTheQueue() throws Exception {
+        CompletableFuture<Ownership> campaign = campaign();
+        created();
+        ahead(FIRST);
+        watch().end(Status.PERMISSION_DENIED);
+        assertThat(failure(campaign)).isEqualTo(Status.Code.PERMISSION_DENIED);
+        assertThat(txn().request.getSuccess(0).getRequestDeleteRange().getKey()).isEqualTo(OWN.getKey());
+    }
+
+    @Test
+    void anObserverSkipsACandidateThatLeftTogetherWithTheLeader() throws Exception {
+        CompletableFuture<Void> observing = election.observe(leaders::add);
+        list(FIRST, SECOND, OWN);
+        watch().send(deletion(FIRST, SECOND));
+        assertThat(leaders).containsExactly(FIRST, OWN);
+        assertThat(observing).isNotDone();
+    }
+
+    @Test
+    void anObserverListsAgainAfterACompactionAndFailsAtARefusal() throws Exception {
+        CompletableFuture<Void> observing = election.observe(leaders::add);
+        list(FIRST);
+        watch().send(COMPACTED);
+        member.next(KVGrpc.getRangeMethod()).end(Status.UNAVAILABLE);
+        list(SECOND);
+        watch().end(Status.PERMISSION_DENIED);
+        Await.until("the end of the observation", observing::isDone);
+        assertThat(leaders).containsExactly(FIRST, SECOND);
+        assertThat(failure(observing)).isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    private CompletableFuture<Ownership> campaign() throws InterruptedException {
+        CompletableFuture<Lease> lease = client.lease(Duration.ofHours(1));
+        member.next(LeaseGrpc.getLeaseGrantMethod())
+                .answer(LeaseGrantResponse.newBuilder()
+                        .setID(OWN.getLease())
+                        .setTTL(3600)
+                        .build());
+        return election.campaign(lease.join(), Keys.of("value"));
+    }
+
+    private ScriptedMember.Call<TxnRequest, TxnResponse> txn() throws InterruptedException {
+        return member.next(KVGrpc.getTxnMethod());
+    }
+
+    private void created() throws InterruptedException {
+        txn().answer(TxnResponse.newBuilder()
+                .addResponses(ResponseOp.getDefaultInstance())
+                .addResponses(ResponseOp.newBuilder().setResponseRange(range(OWN)))
+                .build());
+    }
+
+    private void ahead(KeyValue... predecessor) throws InterruptedException {
+        txn().answer(TxnResponse.newBuilder()
+                .setHeader(at(NOW))
+                .setSucceeded(true)
+                .addResponses(ResponseOp.newBuilder().setResponseRange(range(predecessor)))
+                .build());
+    }
+
+    private void list(KeyValue... candidates) throws InterruptedException {
+        member.next(KVGrpc.getRangeMethod()).answer(range(candidates));
+    }
+
+    private ScriptedMember.Call<WatchRequest, WatchResponse> watch() throws InterruptedException {
+        var stream = member.next(WatchGrpc.getWatchMethod());
+        assertThat(stream.request.getCreateRequest().getStartRevision()).isEqualTo(NOW + 1);
+        return stream;
+    }
+
+    private static RangeResponse range(KeyValue... entries) {
+        return RangeResponse.newBuilder()
+                .setHeader(at(NOW))
+                .addAllKvs(List.of(entries))
+                .build();
+    }
+
+    private static WatchResponse deletion(KeyValue... entries) {
+        WatchResponse.Builder response = WatchResponse.newBuilder();
+        for (KeyValue entry : entries) {
+            response.addEventsBuilder()
+                    .setType(Event.EventType.DELETE)
+                    .setKv(entry.toBuilder().setModRevision(NOW + 1));
+        }
+        return response.build();
+    }
+
+    private static KeyValue candidate(long lease) {
+        return KeyValue.newBuilder()
+                .setKey(Keys.of("e/" + lease))
+                .setLease(lease)
+                .setCreateRevision(lease + 1)
+                .build();
+    }
+}

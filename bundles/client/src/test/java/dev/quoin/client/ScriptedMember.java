@@ -1,0 +1,108 @@
+package dev.quoin.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** A channel on which the test takes each call and answers it. Callbacks run on the thread that answers, or on the timer after a retry. */
+final class ScriptedMember extends Channel {
+    private final BlockingQueue<Call<?, ?>> calls = new LinkedBlockingQueue<>();
+
+    ClientBuilder client() {
+        return Client.builder().executor(Runnable::run).channels(List.of(this));
+    }
+
+    static ResponseHeader at(long revision) {
+        return ResponseHeader.newBuilder().setRevision(revision).build();
+    }
+
+    /** Returns the code with which a future has already failed. */
+    static Status.Code failure(CompletableFuture<?> future) {
+        assertThat(future).isCompletedExceptionally();
+        return future.handle((result, thrown) -> Status.fromThrowable(thrown).getCode())
+                .join();
+    }
+
+    /** Waits for the next call, which must be of this method. */
+    @SuppressWarnings("unchecked") // The method determines the types.
+    <Q, R> Call<Q, R> next(MethodDescriptor<Q, R> method) throws InterruptedException {
+        Call<?, ?> call = calls.poll(1, TimeUnit.MINUTES);
+        assertThat(call).as("a call of %s", method.getBareMethodName()).isNotNull();
+        assertThat(call.method).isEqualTo(method.getFullMethodName());
+        return (Call<Q, R>) call;
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+        return new Call<>(method.getFullMethodName());
+    }
+
+    @Override
+    public String authority() {
+        return "member";
+    }
+
+    final class Call<Q, R> extends ClientCall<Q, R> {
+        private final String method;
+        private Listener<R> responses;
+
+        Metadata headers;
+        /** The call's first message. */
+        Q request;
+
+        volatile boolean cancelled;
+
+        private Call(String method) {
+            this.method = method;
+        }
+
+        void send(R response) {
+            responses.onMessage(response);
+        }
+
+        void end(Status status) {
+            responses.onClose(status, new Metadata());
+        }
+
+        void answer(R response) {
+            send(response);
+            end(Status.OK);
+        }
+
+        @Override
+        public void start(Listener<R> listener, Metadata sent) {
+            responses = listener;
+            headers = sent;
+        }
+
+        @Override
+        public void sendMessage(Q message) {
+            if (request == null) {
+                request = message;
+                calls.add(this);
+            }
+        }
+
+        @Override
+        public void cancel(String message, Throwable cause) {
+            cancelled = true;
+        }
+
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void halfClose() {}
+    }
+}
