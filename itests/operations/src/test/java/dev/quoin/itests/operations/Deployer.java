@@ -107,8 +107,8 @@ public final class Deployer {
     }
 
     /** Starts {@code apply} as a process, which can be killed. */
-    public Program startApply(String file) throws IOException {
-        List<String> line = line("apply", file);
+    public Program startApply(String... arguments) throws IOException {
+        List<String> line = line("apply", arguments);
         line.add(0, Distribution.program("quoin").toString());
         return Program.start(new ProcessBuilder(line), directory.resolve("apply.log"));
     }
