@@ -26,14 +26,6 @@ final class Admission {
     /** A connection that holds no more than this in a class may add a charge of any size. */
     private static final int CONNECTION_SHARE_PERCENT = 10;
 
-    enum Verdict {
-        FITS,
-        /** The class has no room. The charges behind this one have to wait too, or it might never get its turn. */
-        CLASS_FULL,
-        /** The charge does not fit for a reason of its own, such as its connection's limit. Other connections may pass it. */
-        PASSABLE
-    }
-
     private final long limit;
     private final Usage all;
     private final Waiters waiters;

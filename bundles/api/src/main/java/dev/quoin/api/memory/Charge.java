@@ -1,6 +1,5 @@
 package dev.quoin.api.memory;
 
-import dev.quoin.api.memory.Admission.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

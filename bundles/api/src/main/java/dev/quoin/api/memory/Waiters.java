@@ -1,6 +1,5 @@
 package dev.quoin.api.memory;
 
-import dev.quoin.api.memory.Admission.Verdict;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
