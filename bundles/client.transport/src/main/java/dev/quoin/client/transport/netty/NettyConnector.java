@@ -6,7 +6,6 @@ import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.netty.ProxyHandlers;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -51,8 +50,6 @@ public final class NettyConnector implements Connector<ManagedChannel> {
                 .disableRetry()
                 .disableServiceConfigLookUp()
                 .maxInboundMessageSize(settings.maxReceiveBytes());
-        InternalNettyChannelBuilder.setStatsEnabled(builder, false);
-        InternalNettyChannelBuilder.setTracingEnabled(builder, false);
         ChannelSettings.KeepAlive keepAlive = settings.keepAlive();
         if (!keepAlive.time().isZero()) {
             builder.keepAliveTime(keepAlive.time().toNanos(), TimeUnit.NANOSECONDS)
