@@ -1,5 +1,6 @@
 package dev.quoin.metrics;
 
+import dev.quoin.gocompat.prometheus.MetricsText;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,11 +20,7 @@ record Labels(String text) implements Comparable<Labels> {
             sorted.put(namesAndValues[i], namesAndValues[i + 1]);
         }
         StringBuilder text = new StringBuilder();
-        sorted.forEach((name, value) -> {
-            text.append(text.isEmpty() ? "" : ",").append(name).append("=\"");
-            TextPage.escape(text, value, true);
-            text.append('"');
-        });
+        sorted.forEach((name, value) -> MetricsText.label(text, name, value));
         return new Labels(text.toString());
     }
 

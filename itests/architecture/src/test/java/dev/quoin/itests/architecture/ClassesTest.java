@@ -42,6 +42,7 @@ final class ClassesTest {
             "dev.quoin.gocompat.text",
             "dev.quoin.gocompat.token",
             "dev.quoin.gocompat.pem",
+            "dev.quoin.gocompat.prometheus",
             "dev.quoin.gocompat.netty",
             "dev.quoin.gocompat.x509");
 

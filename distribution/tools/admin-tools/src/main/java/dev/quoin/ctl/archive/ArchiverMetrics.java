@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.gocompat.prometheus.MetricsText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -76,7 +77,10 @@ final class ArchiverMetrics {
     }
 
     private static String series(String name, String type, String help, Number value) {
-        return "# HELP quoin_archiver_%1$s %2$s\n# TYPE quoin_archiver_%1$s %3$s\nquoin_archiver_%1$s %4$s\n"
-                .formatted(name, help, type, value);
+        String fullName = "quoin_archiver_" + name;
+        StringBuilder text = new StringBuilder();
+        MetricsText.family(text, fullName, type, help);
+        MetricsText.sample(text, fullName, "", value.toString());
+        return text.toString();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.operator.runtime;
 
+import dev.quoin.gocompat.prometheus.MetricsText;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -80,17 +81,13 @@ public final class Metrics {
         private static String labelText(String... labels) {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < labels.length; i += 2) {
-                String value = labels[i + 1]
-                        .replace("\\", "\\\\")
-                        .replace("\"", "\\\"")
-                        .replace("\n", "\\n");
-                text.append(i == 0 ? "" : ",").append(labels[i] + "=\"" + value + "\"");
+                MetricsText.label(text, labels[i], labels[i + 1]);
             }
             return text.toString();
         }
 
         private synchronized void appendTo(StringBuilder text) {
-            text.append("# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n");
+            MetricsText.family(text, name, type, help);
             series.forEach((labels, values) -> {
                 if (!type.equals("histogram")) {
                     line(text, "", labels, values[0]);
@@ -107,9 +104,8 @@ public final class Metrics {
         }
 
         private void line(StringBuilder text, String suffix, String labels, double value) {
-            text.append(name + suffix + (labels.isEmpty() ? "" : "{" + labels + "}") + " ");
-            text.append(value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value));
-            text.append('\n');
+            String number = value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
+            MetricsText.sample(text, name + suffix, labels, number);
         }
     }
 }
