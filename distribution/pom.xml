@@ -35,6 +35,13 @@
       <groupId>dev.quoin</groupId>
       <artifactId>lib.log</artifactId>
     </dependency>
+    <!-- Embedded; see bnd.bnd. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The table of flags and their checks. -->
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -1,5 +1,6 @@
 package dev.quoin.launcher;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.embedded.SharedActivators;
 import dev.quoin.launcher.embedded.SharedLibraries;
 import dev.quoin.launcher.flags.Launch;
@@ -7,7 +8,6 @@ import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ConfigurationFiles;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.MemberBundles;

@@ -1,5 +1,6 @@
 package dev.quoin.launcher;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Build;
 import dev.quoin.launcher.flags.Launch;
 import dev.quoin.launcher.flags.LaunchLog;
@@ -8,7 +9,6 @@ import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.ConfigurationFiles;
 import dev.quoin.launcher.framework.ConfigurationWatcher;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.process.HeapTrimmer;

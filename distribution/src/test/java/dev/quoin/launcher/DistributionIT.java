@@ -2,13 +2,13 @@ package dev.quoin.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Starts;
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.process.DatagramListener;
 import java.io.IOException;

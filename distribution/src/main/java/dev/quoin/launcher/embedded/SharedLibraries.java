@@ -1,7 +1,7 @@
 package dev.quoin.launcher.embedded;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.process.ServerFramework;
 import java.io.IOException;

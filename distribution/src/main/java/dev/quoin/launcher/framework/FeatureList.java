@@ -1,10 +1,11 @@
 package dev.quoin.launcher.framework;
 
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.karaf.FeatureFile;
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.gocompat.karaf.FeatureFile.Feature;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
-import dev.quoin.launcher.framework.FeatureFile.Feature;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

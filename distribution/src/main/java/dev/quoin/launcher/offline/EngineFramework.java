@@ -2,13 +2,13 @@ package dev.quoin.launcher.offline;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.gocompat.os.SystemFiles;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ConfigurationFiles;
 import dev.quoin.launcher.framework.ConfigurationWriter;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.process.ServerFramework;

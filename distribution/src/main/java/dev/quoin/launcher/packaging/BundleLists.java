@@ -1,7 +1,7 @@
 package dev.quoin.launcher.packaging;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.quoin.launcher.packaging;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.gocompat.karaf.FeatureFile.Feature;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
-import dev.quoin.launcher.framework.FeatureFile.Feature;
 import dev.quoin.launcher.framework.FeatureList;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.quoin.launcher.packaging;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package dev.quoin.launcher.process;
 
 import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
@@ -8,7 +9,6 @@ import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ClassPathBundles;
 import dev.quoin.launcher.framework.ComponentProblems;
 import dev.quoin.launcher.framework.ConfigurationWriter;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.NamedService;

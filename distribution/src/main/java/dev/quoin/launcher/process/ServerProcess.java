@@ -1,10 +1,10 @@
 package dev.quoin.launcher.process;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ConfigurationWatcher;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.lib.log.LogLevel;

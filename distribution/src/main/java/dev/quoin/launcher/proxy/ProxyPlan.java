@@ -1,9 +1,9 @@
 package dev.quoin.launcher.proxy;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Launch;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.process.ServerProcess;
 import dev.quoin.launcher.process.ServiceManager;

@@ -2,8 +2,8 @@ package dev.quoin.launcher.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.process.ServerFramework;
 import java.io.IOException;

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

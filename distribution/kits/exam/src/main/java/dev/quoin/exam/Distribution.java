@@ -1,10 +1,12 @@
 package dev.quoin.exam;
 
+import dev.quoin.gocompat.karaf.FeatureFile;
+import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.gocompat.karaf.FeatureFile.Feature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,23 +16,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
-import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
-import org.xml.sax.SAXException;
 
 /** The features and bundles of an unpacked distribution. */
 public final class Distribution {
     private static final String PREFIX = "quoin-";
-    private static final int START_LEVEL_DEFAULT = 80;
 
     /** A bundle's jar and its start level. */
     public record Jar(Path file, int startLevel) {}
 
     private final Path home;
     private final List<Path> featureFiles;
-    private final Map<String, Element> known = new LinkedHashMap<>();
+    private final Map<String, Feature> known = new LinkedHashMap<>();
 
     private Distribution(Path home, List<Path> featureFiles) {
         this.home = home;
@@ -51,19 +47,12 @@ public final class Distribution {
                             .sorted()
                             .toList());
             for (Path file : distribution.featureFiles) {
-                distribution.read(file);
+                distribution.known.putAll(FeatureFile.readRefusingDoctype(file));
             }
             return distribution;
-        } catch (IOException | SAXException | ParserConfigurationException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException(absolute + " is not an unpacked Quoin distribution: " + e, e);
         }
-    }
-
-    private void read(Path file) throws IOException, SAXException, ParserConfigurationException {
-        DocumentBuilderFactory parsers = DocumentBuilderFactory.newDefaultInstance();
-        parsers.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-        Element root = parsers.newDocumentBuilder().parse(file.toFile()).getDocumentElement();
-        children(root, "feature").forEach(feature -> known.put(feature.getAttribute("name"), feature));
     }
 
     /**
@@ -73,11 +62,10 @@ public final class Distribution {
      */
     public List<Jar> bundles(List<String> features) {
         Map<Path, Jar> jars = new LinkedHashMap<>();
-        for (Element feature : expand(features)) {
-            for (Element bundle : children(feature, "bundle")) {
-                Path file = file(bundle.getTextContent().strip());
-                String level = bundle.getAttribute("start-level");
-                jars.putIfAbsent(file, new Jar(file, level.isEmpty() ? START_LEVEL_DEFAULT : Integer.parseInt(level)));
+        for (String name : expand(features)) {
+            for (BundleEntry bundle : feature(name).bundles()) {
+                Path file = file(bundle.url());
+                jars.putIfAbsent(file, new Jar(file, bundle.startLevel()));
             }
         }
         return jars.values().stream()
@@ -91,7 +79,7 @@ public final class Distribution {
      * @throws IllegalArgumentException if a feature is unknown
      */
     public Set<String> needed(List<String> features) {
-        return shortNames(expand(features).stream().map(feature -> feature.getAttribute("name")));
+        return shortNames(expand(features).stream());
     }
 
     /** Those of {@code etc/features.cfg}. */
@@ -122,25 +110,28 @@ public final class Distribution {
         return home.resolve("system");
     }
 
-    /** Each feature after those that it needs. */
-    private Set<Element> expand(List<String> features) {
-        Set<Element> found = new LinkedHashSet<>();
+    /** Returns the names of the features and their dependencies, each after those that it needs. */
+    private Set<String> expand(List<String> features) {
+        Set<String> found = new LinkedHashSet<>();
         Set<String> seen = new TreeSet<>();
         features.forEach(name -> expand(name, seen, found));
         return found;
     }
 
-    private void expand(String name, Set<String> seen, Set<Element> found) {
-        Element feature = known.get(name);
+    private void expand(String name, Set<String> seen, Set<String> found) {
+        if (seen.add(name)) {
+            feature(name).features().forEach(needed -> expand(needed, seen, found));
+            found.add(name);
+        }
+    }
+
+    private Feature feature(String name) {
+        Feature feature = known.get(name);
         if (feature == null) {
             throw new IllegalArgumentException(
                     "no feature \"" + name + "\" among " + shortNames(known.keySet().stream()));
         }
-        if (seen.add(name)) {
-            children(feature, "feature")
-                    .forEach(needed -> expand(needed.getTextContent().strip(), seen, found));
-            found.add(feature);
-        }
+        return feature;
     }
 
     private static Set<String> shortNames(Stream<String> names) {
@@ -156,19 +147,5 @@ public final class Distribution {
                 .resolve(part[1])
                 .resolve(part[2])
                 .resolve(part[1] + "-" + part[2] + ending);
-    }
-
-    /** What is marked as a dependency is for Karaf's resolver, and is left out. */
-    private static List<Element> children(Element parent, String name) {
-        List<Element> found = new ArrayList<>();
-        NodeList nodes = parent.getChildNodes();
-        for (int i = 0; i < nodes.getLength(); i++) {
-            if (nodes.item(i) instanceof Element element
-                    && element.getTagName().equals(name)
-                    && !element.getAttribute("dependency").equals("true")) {
-                found.add(element);
-            }
-        }
-        return found;
     }
 }

@@ -37,6 +37,7 @@ final class ClassesTest {
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.http",
             "dev.quoin.gocompat.json",
+            "dev.quoin.gocompat.karaf",
             "dev.quoin.gocompat.net",
             "dev.quoin.gocompat.os",
             "dev.quoin.gocompat.text",

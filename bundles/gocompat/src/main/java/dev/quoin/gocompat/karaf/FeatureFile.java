@@ -1,4 +1,4 @@
-package dev.quoin.launcher.framework;
+package dev.quoin.gocompat.karaf;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,14 +30,28 @@ public final class FeatureFile {
 
     private FeatureFile() {}
 
-    static Map<String, Feature> read(Path file) throws IOException {
+    /** Returns the features of a file by their names. A document type declaration is ignored. */
+    public static Map<String, Feature> read(Path file) throws IOException {
+        return parse(file, true);
+    }
+
+    /** Reads a file as {@link #read} does, but refuses a document type declaration. */
+    public static Map<String, Feature> readRefusingDoctype(Path file) throws IOException {
+        return parse(file, false);
+    }
+
+    private static Map<String, Feature> parse(Path file, boolean allowsDoctype) throws IOException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         Map<String, Feature> features = new LinkedHashMap<>();
         try (InputStream in = Files.newInputStream(file)) {
             XMLStreamReader xml = factory.createXMLStreamReader(in);
             while (xml.hasNext()) {
-                if (xml.next() == XMLStreamConstants.START_ELEMENT
+                int event = xml.next();
+                if (event == XMLStreamConstants.DTD && !allowsDoctype) {
+                    throw new XMLStreamException("a DOCTYPE is not allowed in a features file; remove it");
+                }
+                if (event == XMLStreamConstants.START_ELEMENT
                         && xml.getLocalName().equals("feature")) {
                     features.put(Objects.requireNonNullElse(xml.getAttributeValue(null, "name"), ""), feature(xml));
                 }
