@@ -33,6 +33,8 @@ final class CallScopeTest {
 
     private final CallScope scope = new CallScope();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private volatile Thread startedOn;
+    private volatile Thread cancelledOn;
     private Running endpoint;
     private Clients clients;
 
@@ -70,6 +72,16 @@ final class CallScopeTest {
         assertThat(events).containsExactlyInAnyOrder("cancelled", "disconnected");
         assertThatThrownBy(stream::next).hasMessage("UNAVAILABLE: etcdserver: server stopped");
         assertThatThrownBy(poll::get).hasCauseInstanceOf(IOException.class);
+    }
+
+    /** If Netty no longer told a call its event loop, the call would be cancelled on the closing thread, without an error. */
+    @Test
+    void aClosingScopeCancelsACallOnItsEventLoop() {
+        HealthGrpc.newBlockingStub(clients.channel).watch(REQUEST).next();
+
+        scope.close();
+
+        assertThat(cancelledOn).isNotNull().isSameAs(startedOn);
     }
 
     @Test
@@ -120,7 +132,11 @@ final class CallScopeTest {
 
         @Override
         public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> response) {
-            ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> events.add("cancelled"));
+            startedOn = Thread.currentThread();
+            ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> {
+                cancelledOn = Thread.currentThread();
+                events.add("cancelled");
+            });
             response.onNext(HealthCheckResponse.getDefaultInstance());
         }
     }

@@ -25,8 +25,10 @@ import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -251,6 +253,24 @@ final class GrpcMemoryTest {
         assertThat(closed.get().getCode()).isIn(Status.Code.INTERNAL, Status.Code.UNAVAILABLE);
     }
 
+    /** A call does not charge its small responses, so they count only if the endpoint recognizes gRPC's write commands. */
+    @Test
+    void smallResponsesAreChargedWhileTheClientDoesNotReadThem() {
+        ManagedChannel narrow = NettyChannelBuilder.forTarget(clients.channel.authority())
+                .flowControlWindow(64 << 10)
+                .usePlaintext()
+                .build();
+        try {
+            KVGrpc.newBlockingStub(narrow)
+                    .rangeStream(RangeRequest.newBuilder().setLimit(2_000).build())
+                    .next();
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.used() > MIB);
+        } finally {
+            narrow.shutdownNow();
+        }
+    }
+
     @Test
     void aHeaderBlockThatNeverEndsIsCharged() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
@@ -357,10 +377,13 @@ final class GrpcMemoryTest {
 
         @Override
         public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> responses) {
-            KeyValue.Builder large = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[MIB]));
-            for (int i = 0; i < 2 * Running.BUDGET_BYTES / MIB; i++) {
+            // A limit asks for that many small responses.
+            boolean small = request.getLimit() > 0;
+            long count = small ? request.getLimit() : 2 * Running.BUDGET_BYTES / MIB;
+            KeyValue.Builder pair = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[small ? 1_000 : MIB]));
+            for (long i = 0; i < count; i++) {
                 responses.onNext(RangeStreamResponse.newBuilder()
-                        .setRangeResponse(RangeResponse.newBuilder().addKvs(large))
+                        .setRangeResponse(RangeResponse.newBuilder().addKvs(pair))
                         .build());
             }
         }

@@ -11,12 +11,15 @@ import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.v3.call.MemberSlot;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +69,36 @@ class CutResponsesTest {
             throw new IllegalStateException("injected");
         });
         assertThat(put()).isEqualTo(Status.Code.INTERNAL);
+    }
+
+    /** The pieces bypass gRPC's framing, so an upgrade of gRPC could damage them or fail the call at its end. */
+    @Test
+    void aResponseThatIsNotCutArrivesWhole() {
+        RangeResponse.Builder response = RangeResponse.newBuilder();
+        response.addKvsBuilder().setValue(ByteString.copyFromUtf8("value".repeat(100_000)));
+        ByteString bytes = response.build().toByteString();
+        Iterator<ByteString> pieces =
+                List.of(bytes.substring(0, 100), bytes.substring(100)).iterator();
+        member.on(
+                "range",
+                (Caller caller, Object request, Reply<Object> reply) ->
+                        reply.doneInPieces(bytes.size(), new Pieces<>() {
+                            @Override
+                            public void next(Reply<ByteString> piece) {
+                                piece.done(pieces.next());
+                            }
+
+                            @Override
+                            public boolean finished() {
+                                return !pieces.hasNext();
+                            }
+
+                            @Override
+                            public void close() {}
+                        }));
+
+        RangeRequest request = RangeRequest.newBuilder().setKey(KEY).build();
+        assertThat(KVGrpc.newBlockingStub(asGo).range(request)).isEqualTo(response.build());
     }
 
     private static void stop(Reply<ByteString> piece) {

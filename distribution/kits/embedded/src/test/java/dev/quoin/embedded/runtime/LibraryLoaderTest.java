@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +72,26 @@ class LibraryLoaderTest {
         loader.loadClass(First.class.getName());
         loader.close();
         assertThatThrownBy(() -> loader.loadClass(Second.class.getName())).isInstanceOf(ClassNotFoundException.class);
+    }
+
+    /** The loader recognizes Netty by the name of an internal class, and would not notice if another class asked instead. */
+    @Test
+    void nettyFindsNoFlightRecorder() throws Exception {
+        List<Path> jars;
+        try (Stream<Path> files = Files.walk(Path.of("../../target/quoin/system/io/netty/netty-common"))) {
+            jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+        }
+        try (LibraryLoader loader = LibraryLoader.open(jars);
+                var plain = new URLClassLoader(loader.getURLs(), loader.getParent())) {
+            assertThat(nettyRecordsEvents(plain)).isTrue();
+            assertThat(nettyRecordsEvents(loader)).isFalse();
+        }
+    }
+
+    private static boolean nettyRecordsEvents(ClassLoader loader) throws ReflectiveOperationException {
+        return (boolean) loader.loadClass("io.netty.util.internal.PlatformDependent")
+                .getMethod("isJfrEnabled")
+                .invoke(null);
     }
 
     private Path jar(String name, Class<?>... types) throws IOException {
