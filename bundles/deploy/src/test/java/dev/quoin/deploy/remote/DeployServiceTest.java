@@ -21,6 +21,7 @@ import dev.quoin.deploy.format.Progress.Phase;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
 import dev.quoin.deploy.format.SignedDeployment;
+import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.Rollout;
 import dev.quoin.deploy.rollout.Trust;
 import io.grpc.CallOptions;
@@ -33,7 +34,9 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -58,9 +61,11 @@ final class DeployServiceTest {
     private final StubCluster cluster = new StubCluster();
     private final StubCluster.Node member;
     private final StubCluster.Node peer;
+    private final Path directory;
     private String token = StubCluster.ROOT_TOKEN;
 
     DeployServiceTest(@TempDir Path directory) throws DeployException {
+        this.directory = directory;
         member = cluster.add(directory.resolve("m1"), TRUST);
         peer = cluster.add(directory.resolve("m2"), TRUST);
     }
@@ -114,6 +119,17 @@ final class DeployServiceTest {
         assertThatThrownBy(() -> upload(Sha256.of("other"), "other")).hasMessageContaining("no signed deployment");
         upload();
         assertThat(offer(FIRST)).isEmpty();
+    }
+
+    @Test
+    void installsNoJarThatWasChangedAfterItsUpload() throws Exception {
+        offer(FIRST);
+        upload();
+        Files.writeString(
+                directory.resolve("m1/jars/" + JAR.sha256() + ".jar"), "other code", StandardOpenOption.APPEND);
+        Change install = new Change(Change.Kind.INSTALL, "", List.of(JAR));
+        assertThatThrownBy(() -> member.installation.apply(install, false, progress -> {}))
+                .hasMessageContaining("missing or damaged");
     }
 
     @Test

@@ -166,6 +166,7 @@ final class StubCluster {
         final JarStore jars;
         final StateStore store;
         final MemberCluster access;
+        FrameworkInstallation installation;
         Candidates candidates;
         DeployService service;
         /** What answers on the peer port, or null if nothing does. */
@@ -216,11 +217,9 @@ final class StubCluster {
             BundleContext context = stub(BundleContext.class, Map.of("getBundles", call -> new Bundle[0]));
             Configurations configurations = new Configurations(
                     stub(ConfigurationAdmin.class, Map.of("listConfigurations", call -> null)), context, services);
-            Inspector inspector = new Inspector(
-                    services,
-                    new FrameworkInstallation(context, services, jars, configurations, new GateRegistration(context)),
-                    configurations,
-                    store);
+            installation =
+                    new FrameworkInstallation(context, services, jars, configurations, new GateRegistration(context));
+            Inspector inspector = new Inspector(services, installation, configurations, store);
             Documents documents = new Documents(store, access, trust);
             candidates = new Candidates(access, documents, trust, inspector, Runnable::run);
             pages = new PeerPages(services, () -> progress, store, jars, inspector, candidates, Runnable::run);

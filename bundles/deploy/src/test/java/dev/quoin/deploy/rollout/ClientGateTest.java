@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.Deployment;
+import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
 import java.util.List;
@@ -71,6 +72,32 @@ final class ClientGateTest {
         member.unanswered = true;
         member.restartAt = 0;
         cluster.runUntil(() -> member.gate.isEmpty());
+    }
+
+    @Test
+    void aMemberThatWasPausedDuringARolloutHoldsItsClientsOnceItLearnsOfIt() {
+        cluster.add("m3");
+        cluster.add("m4");
+        cluster.settle();
+        Reconciler paused = member.process;
+        member.process = null;
+        member.restartAt = FOR_LONG;
+        cluster.publish(SECOND, FIRST);
+        cluster.settle();
+        member.process = paused;
+        member.restartAt = 0;
+        member.tick();
+        assertThat(member.gate).contains("does not run the cluster's deployment");
+    }
+
+    @Test
+    void aNewFilterHasItsOwnConfigurationAfterARestartInTheMiddleOfTheChange() {
+        cluster.publish(SECOND, FIRST);
+        cluster.runUntil(() -> member.runs(SECOND));
+        assertThat(member.process.progress().phase()).isEqualTo(Progress.Phase.CHANGING);
+        member.stop(0);
+        member.tick();
+        assertThat(member.runs(SECOND)).isTrue();
     }
 
     @Test
