@@ -4,8 +4,11 @@ import static dev.quoin.client.ScriptedMember.at;
 import static dev.quoin.client.ScriptedMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -78,6 +81,27 @@ final class WatchTest {
         assertThat(received).containsExactly(canceled);
         assertThat(failure(watch.done())).isEqualTo(Status.Code.PERMISSION_DENIED);
         assertThat(stream.cancelled).isTrue();
+    }
+
+    @Test
+    void logsInAgainAfterEveryExpiryOfItsToken() throws Exception {
+        try (Client user = member.client().credentials("user", "password").build()) {
+            watch = user.watch(Keys.watchOfPrefix(Keys.of("")).build(), received::add);
+            for (int expiry = 0; expiry < 5; expiry++) {
+                member.next(AuthGrpc.getAuthenticateMethod())
+                        .answer(AuthenticateResponse.newBuilder()
+                                .setToken("token" + expiry)
+                                .build());
+                accept();
+                stream.send(WatchResponse.newBuilder()
+                        .setCanceled(true)
+                        .setCancelReason("etcdserver: invalid auth token")
+                        .build());
+                assertThat(watch.done()).isNotDone();
+                Await.until("the end of the stream", () -> stream.cancelled);
+                stream.end(Status.CANCELLED);
+            }
+        }
     }
 
     @Test
