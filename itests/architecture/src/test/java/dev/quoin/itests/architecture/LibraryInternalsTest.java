@@ -1,0 +1,118 @@
+package dev.quoin.itests.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Keeps the table of libraries' internals in {@code CONTRIBUTING.md} true, because it says what an upgrade can break. */
+final class LibraryInternalsTest {
+    private static final String HEADING = "## Libraries' internals";
+    private static final Pattern PRODUCT = Pattern.compile("(bundles/|distribution/(?!examples/)).*(?<!-info)\\.java");
+    private static final Pattern CODE = Pattern.compile("`([^`]+)`");
+    private static final Set<String> TEST_ANNOTATIONS = Set.of("Test", "ParameterizedTest", "Property", "Seeded");
+
+    /** This class opens a private method of Quoin's own, which no upgrade of a library can break. */
+    private static final String OWN_REFLECTION = "runtime/Installation.java";
+
+    private static final Map<Path, Set<String>> USES = new TreeMap<>();
+    private static final List<Row> ROWS = new ArrayList<>();
+
+    private record Row(Path source, List<String> uses, List<String> tests) {}
+
+    @BeforeAll
+    static void readTheClassesAndTheTable() throws IOException {
+        InternalUses internals = new InternalUses();
+        for (Path source : SourceFile.paths("main", PRODUCT.asMatchPredicate())) {
+            Set<String> uses = internals.of(source);
+            if (source.endsWith(OWN_REFLECTION)) {
+                uses.remove("setAccessible");
+            }
+            USES.put(source, uses);
+        }
+        Files.readAllLines(BuiltBundle.ROOT.resolve("CONTRIBUTING.md")).stream()
+                .dropWhile(line -> !line.equals(HEADING))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "))
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| class |"))
+                .forEach(line -> ROWS.add(row(line)));
+    }
+
+    @Test
+    void everyUseIsListed() {
+        Map<Path, Set<String>> unlisted = new TreeMap<>();
+        USES.forEach((source, uses) -> unlisted.put(source, new TreeSet<>(uses)));
+        ROWS.forEach(row -> row.uses().forEach(unlisted.get(row.source())::remove));
+        unlisted.values().removeIf(Set::isEmpty);
+
+        assertThat(unlisted)
+                .as("use the public API, or list these under \"%s\" in CONTRIBUTING.md", HEADING)
+                .isEmpty();
+    }
+
+    @Test
+    void everyListedUseStillExists() throws IOException {
+        List<String> stale = new ArrayList<>();
+        for (Row row : ROWS) {
+            String text = Files.readString(row.source());
+            for (String use : row.uses()) {
+                // The target of reflection appears only at the end of a string.
+                Pattern inString = Pattern.compile("[\".$]" + Pattern.quote(use) + "\"");
+                if (!USES.get(row.source()).contains(use)
+                        && !inString.matcher(text).find()) {
+                    stale.add(use + " in " + row.source().getFileName());
+                }
+            }
+        }
+        assertThat(stale)
+                .as("remove these from \"%s\" in CONTRIBUTING.md", HEADING)
+                .isEmpty();
+    }
+
+    @Test
+    void everyNamedTestExists() throws IOException {
+        Set<String> missing = new TreeSet<>();
+        ROWS.forEach(row -> missing.addAll(row.tests()));
+        Set<String> classes =
+                missing.stream().map(test -> test.replaceFirst("\\..*", "")).collect(Collectors.toSet());
+        for (SourceFile source :
+                SourceFile.all("test", path -> classes.contains(InternalUses.className(Path.of(path))))) {
+            String name = InternalUses.className(source.path());
+            missing.remove(name);
+            source.functions().stream()
+                    .filter(function -> function.annotations().stream().anyMatch(TEST_ANNOTATIONS::contains))
+                    .forEach(function -> missing.remove(name + "." + function.name()));
+        }
+        assertThat(missing)
+                .as("\"%s\" in CONTRIBUTING.md names tests that do not exist", HEADING)
+                .isEmpty();
+    }
+
+    private static Row row(String line) {
+        String[] cells = line.substring(1, line.lastIndexOf('|')).split("\\|", -1);
+        assertThat(cells).as("the cells of %s", line).hasSize(4).noneMatch(String::isBlank);
+        String file = cells[0].strip().replace("`", "") + ".java";
+        List<Path> sources =
+                USES.keySet().stream().filter(source -> source.endsWith(file)).toList();
+        assertThat(sources)
+                .as("CONTRIBUTING.md lists %s, which must match one source file", file)
+                .hasSize(1);
+        assertThat(code(cells[3])).as("the tests in %s", line).isNotEmpty();
+        return new Row(sources.get(0), code(cells[1]), code(cells[3]));
+    }
+
+    private static List<String> code(String cell) {
+        return CODE.matcher(cell).results().map(name -> name.group(1)).toList();
+    }
+}
