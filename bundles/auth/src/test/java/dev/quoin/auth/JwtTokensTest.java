@@ -112,6 +112,27 @@ class JwtTokensTest {
     }
 
     @Test
+    void onlyTheLastFourReplacedKeysVerify() throws Exception {
+        Path file = Files.writeString(directory.resolve("secret"), "first");
+        Tokens tokens = open("sign-method=HS256,priv-key=" + file);
+        String token = tokens.sign("u", 1);
+        for (int replaced = 1; replaced <= 5; replaced++) {
+            assertThat(owner(tokens, token)).isNotNull();
+            Files.writeString(file, "key" + replaced);
+            tokens.reloadKeys();
+        }
+        assertThat(owner(tokens, token)).isNull();
+    }
+
+    @Test
+    void refusesAnEd25519SignatureThatCannotBeDecoded() throws Exception {
+        Tokens tokens = open("sign-method=EdDSA,priv-key=" + KEYS.resolve("ed.key"));
+        String token = tokens.sign("root", 1);
+        assertThat(owner(tokens, token.substring(0, token.lastIndexOf('.')) + ".AAAA"))
+                .isNull();
+    }
+
+    @Test
     void aHalfReplacedPairLeavesTheKeyInPlace() throws Exception {
         Path key = Files.copy(KEYS.resolve("rsa.key"), directory.resolve("key"));
         String verifying = "sign-method=RS256,pub-key=" + KEYS.resolve("rsa.pub");
