@@ -1,5 +1,10 @@
 package dev.quoin.endpoint;
 
+import static dev.quoin.endpoint.Rejections.NO_CERTIFICATE;
+import static dev.quoin.endpoint.Rejections.UNKNOWN_AUTHORITY;
+import static dev.quoin.endpoint.Rejections.WRONG_NAME;
+import static dev.quoin.endpoint.Rejections.assertRejected;
+import static dev.quoin.endpoint.Rejections.revoked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +16,6 @@ import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse.ServingStatus;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerInterceptors;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -81,8 +85,7 @@ final class EndpointTlsTest {
         authority.issue("client", "root", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
-            assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1))
-                    .isInstanceOf(IOException.class);
+            assertRejected(NO_CERTIFICATE, () -> get(endpoint, "", HttpClient.Version.HTTP_1_1));
             assertThat(URI.create("http://" + address + "/name").toURL().openStream())
                     .hasContent("name=");
         }
@@ -116,9 +119,8 @@ final class EndpointTlsTest {
             assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
             assertThat(get(endpoint, "client", HttpClient.Version.HTTP_1_1).body())
                     .isEqualTo("name=root");
-            assertThatThrownBy(() -> check(endpoint, "")).isInstanceOf(StatusRuntimeException.class);
-            assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1))
-                    .isInstanceOf(IOException.class);
+            assertRejected(NO_CERTIFICATE, () -> check(endpoint, ""));
+            assertRejected(NO_CERTIFICATE, () -> get(endpoint, "", HttpClient.Version.HTTP_1_1));
         }
     }
 
@@ -163,9 +165,10 @@ final class EndpointTlsTest {
                                 .statusCode())
                         .isEqualTo(404);
             }
-            assertThatThrownBy(() -> client("other", HttpClient.Version.HTTP_1_1)
-                            .send(request, HttpResponse.BodyHandlers.ofString()))
-                    .isInstanceOf(IOException.class);
+            assertRejected(
+                    "does not match any of DNSNames",
+                    () -> client("other", HttpClient.Version.HTTP_1_1)
+                            .send(request, HttpResponse.BodyHandlers.ofString()));
         } finally {
             System.clearProperty("jdk.net.hosts.file");
         }
@@ -193,7 +196,7 @@ final class EndpointTlsTest {
         flags.put("client-crl-file", authority.revoke(bad).toString());
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "good")).isEqualTo(ServingStatus.SERVING);
-            assertThatThrownBy(() -> check(endpoint, "bad")).isInstanceOf(StatusRuntimeException.class);
+            assertRejected(revoked(bad), () -> check(endpoint, "bad"));
         }
     }
 
@@ -205,7 +208,7 @@ final class EndpointTlsTest {
         authority.issue("bad", "bad", "two.test", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "good")).isEqualTo(ServingStatus.SERVING);
-            assertThatThrownBy(() -> check(endpoint, "bad")).isInstanceOf(StatusRuntimeException.class);
+            assertRejected(WRONG_NAME, () -> check(endpoint, "bad"));
         }
     }
 
@@ -247,7 +250,7 @@ final class EndpointTlsTest {
         try (Running endpoint = open()) {
             SSLContext resuming = client("client", HttpClient.Version.HTTP_1_1).sslContext();
             assertThat(name(endpoint, resuming)).isEqualTo("name=old");
-            assertThatThrownBy(() -> check(endpoint, "next/client")).isInstanceOf(StatusRuntimeException.class);
+            assertRejected(UNKNOWN_AUTHORITY, () -> check(endpoint, "next/client"));
 
             Files.writeString(
                     directory.resolve("both.pem"),
@@ -262,7 +265,7 @@ final class EndpointTlsTest {
             // A key that is half rotated does not hold the change back.
             replace("client-key.pem", "server-key.pem");
             replace("next/ca.pem", "trusted.pem");
-            assertThatThrownBy(() -> name(endpoint, resuming)).isInstanceOf(IOException.class);
+            assertRejected(UNKNOWN_AUTHORITY, () -> name(endpoint, resuming));
             assertThat(check(endpoint, "next/client")).isEqualTo(ServingStatus.SERVING);
         }
     }
@@ -291,9 +294,10 @@ final class EndpointTlsTest {
                             .send(request, HttpResponse.BodyHandlers.ofString())
                             .statusCode())
                     .isEqualTo(404);
-            assertThatThrownBy(() -> client("bad", HttpClient.Version.HTTP_1_1)
-                            .send(request, HttpResponse.BodyHandlers.ofString()))
-                    .isInstanceOf(IOException.class);
+            assertRejected(
+                    WRONG_NAME,
+                    () -> client("bad", HttpClient.Version.HTTP_1_1)
+                            .send(request, HttpResponse.BodyHandlers.ofString()));
         }
     }
 

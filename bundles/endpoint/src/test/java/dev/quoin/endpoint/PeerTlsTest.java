@@ -1,5 +1,10 @@
 package dev.quoin.endpoint;
 
+import static dev.quoin.endpoint.Rejections.NO_CERTIFICATE;
+import static dev.quoin.endpoint.Rejections.UNKNOWN_AUTHORITY;
+import static dev.quoin.endpoint.Rejections.WRONG_NAME;
+import static dev.quoin.endpoint.Rejections.assertRejected;
+import static dev.quoin.endpoint.Rejections.revoked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +21,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,10 +67,11 @@ final class PeerTlsTest {
     }
 
     @Test
-    void aDiallerWithoutACertificateIsRefused() {
+    void aDiallerWithoutACertificateIsRefused() throws Exception {
         Map<String, Object> bare =
                 Map.of("peer-trusted-ca-file", authority.certificate().toString());
-        assertThatThrownBy(() -> dial(flags("a"), bare)).isNotNull();
+        assertThat(dial(flags("a"), flags("b"))).endsWith("hello");
+        assertRejected(NO_CERTIFICATE, () -> dial(flags("a"), bare));
     }
 
     @Test
@@ -74,14 +82,16 @@ final class PeerTlsTest {
         Map<String, Object> listener = flags("a");
         listener.put("peer-cert-allowed-cn", "member");
         assertThat(dial(listener, dialler)).endsWith("hello");
-        assertThatThrownBy(() -> dial(listener, flags("other"))).isNotNull();
+        assertRejected(WRONG_NAME, () -> dial(listener, flags("other")));
     }
 
     @Test
-    void aDiallerWithTheWrongNameIsRefusedAndSoIsAListener() {
+    void aDiallerWithTheWrongNameIsRefusedAndSoIsAListener() throws Exception {
         Map<String, Object> strict = flags("a");
         strict.put("peer-cert-allowed-cn", "member");
-        assertThatThrownBy(() -> dial(strict, flags("other"))).isNotNull();
+        assertThat(dial(strict, flags("b"))).endsWith("hello");
+        assertThat(dial(flags("b"), strict)).endsWith("hello");
+        assertRejected(WRONG_NAME, () -> dial(strict, flags("other")));
         assertThatThrownBy(() -> dial(flags("other"), strict)).hasStackTraceContaining("authentication failed");
     }
 
@@ -90,7 +100,7 @@ final class PeerTlsTest {
         Map<String, Object> strict = flags("a");
         strict.put("peer-cert-allowed-hostname", "b.example");
         assertThat(dial(strict, flags("b"))).endsWith("hello");
-        assertThatThrownBy(() -> dial(strict, flags("other"))).isNotNull();
+        assertRejected(WRONG_NAME, () -> dial(strict, flags("other")));
     }
 
     @Test
@@ -101,7 +111,8 @@ final class PeerTlsTest {
 
     @Test
     void aDiallerFromAnotherHostIsRefusedUnlessThatIsOff() throws Exception {
-        assertThatThrownBy(() -> dial(flags("a"), flags("elsewhere"))).isNotNull();
+        assertRejected(
+                "x509: certificate is valid for 192.0.2.1, not 127.0.0.1", () -> dial(flags("a"), flags("elsewhere")));
         Map<String, Object> lenient = flags("a");
         lenient.put("peer-skip-client-san-verification", true);
         assertThat(dial(lenient, flags("elsewhere"))).endsWith("hello");
@@ -113,7 +124,17 @@ final class PeerTlsTest {
         Map<String, Object> listener = flags("a");
         listener.put("peer-crl-file", authority.revoke(serial).toString());
         assertThat(dial(listener, flags("b"))).endsWith("hello");
-        assertThatThrownBy(() -> dial(listener, flags("gone"))).isNotNull();
+        assertRejected(revoked(serial), () -> dial(listener, flags("gone")));
+    }
+
+    @Test
+    void aStrangersDiallerIsRefused() throws Exception {
+        TestAuthority another = new TestAuthority(Files.createDirectories(directory.resolve("another")));
+        another.issue("b", "member", "127.0.0.1");
+        Map<String, Object> listener = flags("a");
+        assertRejected(UNKNOWN_AUTHORITY, () -> dial(listener, flags("another/b")));
+        listener.put("peer-trusted-ca-file", another.certificate().toString());
+        assertThat(dial(listener, flags("another/b"))).endsWith("hello");
     }
 
     @Test
@@ -131,7 +152,7 @@ final class PeerTlsTest {
         tls.configure(Running.config(dialler));
         Map<String, Object> listener = flags("a");
         listener.put("peer-cert-allowed-cn", "member");
-        assertThatThrownBy(() -> dial(listener, tls)).isNotNull();
+        assertRejected(WRONG_NAME, () -> dial(listener, tls));
         authority.issue("other", "member", "127.0.0.1", "a.longer.name.example");
         assertThat(dial(listener, tls)).endsWith("hello");
     }
@@ -186,9 +207,14 @@ final class PeerTlsTest {
                 .channel();
         handler.handshakeFuture().sync();
         var unused = channel.writeAndFlush(Unpooled.copiedBuffer(REQUEST, StandardCharsets.US_ASCII));
-        String text = answer.get(10, TimeUnit.SECONDS);
+        String text;
+        try {
+            text = answer.get(10, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        }
         if (text.isEmpty()) {
-            throw new IllegalStateException("closed without an answer");
+            throw new IOException("closed without an answer");
         }
         return text;
     }
