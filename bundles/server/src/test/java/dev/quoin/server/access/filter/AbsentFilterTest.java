@@ -14,6 +14,7 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.server.access.filter.FilterBundles.Status;
 import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.concurrent.SerialExecutor;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
@@ -180,6 +181,35 @@ class AbsentFilterTest {
         time.pass(Duration.ofMillis(FilterTable.REVIEW_MILLIS + HeldRequests.TICK_MILLIS));
 
         assertThat(put.outcome).isEqualTo(SERVED);
+    }
+
+    @Test
+    void anotherFilterDoesNotStandInForOneThatIsDeclared() {
+        add(request -> {}, Map.of("component.name", "earlier"));
+        bundles.status = Status.CHANGING;
+        bundles.declared = Map.of(new FilterId(BUNDLE, "rules"), Selection.ALL);
+        chain.expectDeclared();
+        add(request -> {}, Map.of("component.name", "later"));
+        Outcome put = put();
+        assertThat(put.outcome).isEqualTo(WAITS);
+
+        addComponent(REFUSING);
+        pass(1);
+        assertThat(put.outcome).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void anotherBundlesFilterDoesNotStandInForOneThatIsRequired() {
+        addComponent(request -> {});
+        assertThat(put().outcome).isEqualTo(SERVED);
+        chain.require(List.of("other"));
+        assertThat(put().outcome).isEqualTo(WAITS);
+    }
+
+    @Test
+    void theMemberWaitsForAnEnforcedDeployment() {
+        chain.enforceDeployment(true);
+        assertThat(chain.waitsForDeployment()).isTrue();
     }
 
     @Test

@@ -209,6 +209,15 @@ class ExternalLoginsTest {
     }
 
     @Test
+    void aLoginIsAdmittedOnlyForAnExistingUserWhoIsNotRoot() {
+        String source = byName.getClass().getName();
+        assertThat(List.of("alice", "bob", "root"))
+                .filteredOn(user ->
+                        logins.admits(auth.state(), new Grant(user, "", expires.toEpochMilli(), source, Grant.SESSION)))
+                .containsExactly("alice");
+    }
+
+    @Test
     void theSettingAllowsRoot() {
         logins = new ExternalLogins(authenticators, true, clock::wallMillis, budget);
         assertThat(use("of:root").response()).isEqualTo("root");

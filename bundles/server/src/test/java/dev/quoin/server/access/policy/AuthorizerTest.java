@@ -38,6 +38,8 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The authorizer against one that looks at every key of a small universe, on random roles and nested transactions. */
 class AuthorizerTest {
@@ -168,6 +170,64 @@ class AuthorizerTest {
                     .hasMessage(EtcdError.PERMISSION_DENIED.text());
             assertThat(authorizer.refusal(store.state(), USER, access -> access.role("reads")))
                     .hasMessage(EtcdError.PERMISSION_DENIED.text());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "put { key: 'a' }",
+                "delete_range { key: 'a' }",
+                "lease_revoke { ID: 1 }",
+                "auth_enable {}",
+                "auth_disable {}",
+                "auth_user_add {}",
+                "auth_user_delete {}",
+                "auth_user_change_password {}",
+                "auth_user_grant_role {}",
+                "auth_user_revoke_role {}",
+                "auth_role_add {}",
+                "auth_role_delete {}",
+                "auth_role_grant_permission {}",
+                "auth_role_revoke_permission {}"
+            })
+    void everyWriteIsCheckedAgainWhenItIsApplied(String request) throws Exception {
+        withReader((state, store, authorizer) -> {
+            assertThat(authorizer.refusalAtApply(readersEntry(store, request)))
+                    .hasMessage(EtcdError.PERMISSION_DENIED.text());
+            apply(state, store, "auth_user_grant_role { user: 'reader' role: 'root' }");
+            assertThat(authorizer.refusalAtApply(readersEntry(store, request))).isNull();
+        });
+    }
+
+    @Test
+    void aLoggedPutNeedsTheKeysOfItsLeaseAndTheCurrentAuthRevision() throws Exception {
+        withReader((state, store, authorizer) -> {
+            InternalRaftRequest old = readersEntry(store, "put { key: 'x' }");
+            apply(state, store, "auth_role_grant_permission { name: 'reads' perm { permType: WRITE key: 'x' } }");
+            assertThat(authorizer.refusalAtApply(readersEntry(store, "put { key: 'x' }")))
+                    .isNull();
+            assertThat(authorizer.refusalAtApply(old)).hasMessage(EtcdError.AUTH_OLD_REVISION.text());
+            assertThat(authorizer.refusalAtApply(readersEntry(store, "put { key: 'x' lease: 1 }")))
+                    .hasMessage(EtcdError.PERMISSION_DENIED.text());
+        });
+    }
+
+    @Test
+    void aCertificateGrantsNothingWithoutClientCertAuth() throws Exception {
+        withReader((state, store, authorizer) -> {
+            Authorizer without = new Authorizer(store, () -> state.keyValues.lessor(), false, level -> true);
+            Caller root = new Caller("", "root");
+            for (Requirement requirement : List.<Requirement>of(
+                    Requirement.USER,
+                    Requirement.ROOT,
+                    Access::readLeases,
+                    access -> access.user(""),
+                    access -> access.revokeLease(2),
+                    access -> access.readEach(List.of()))) {
+                assertThat(authorizer.refusal(store.state(), root, requirement)).isNull();
+                assertThat(without.refusal(store.state(), root, requirement)).hasMessage(EtcdError.USER_EMPTY.text());
+            }
         });
     }
 
