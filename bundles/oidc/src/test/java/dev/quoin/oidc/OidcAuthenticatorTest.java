@@ -153,7 +153,9 @@ class OidcAuthenticatorTest {
 
         robots.pages.clear();
         clock.pass(KeyCache.REFRESH_NANOS);
-        assertThatThrownBy(() -> check(sign(robotKey, robot()))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> check(sign(robotKey, robot())))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("cannot be fetched");
         assertThat(check(sign(otherKey, robot()))).isPresent();
     }
 
@@ -194,6 +196,17 @@ class OidcAuthenticatorTest {
         try (OidcAuthenticator next = new OidcAuthenticator(changed, clock, Meters.NONE, KeyFetcher.IDLE_TIMEOUT)) {
             next.inheritKeys(authenticator);
             assertThat(next.checkToken(sign(robotKey, robot().audience("cli")))).isPresent();
+        }
+    }
+
+    @Test
+    void aSettingWithAnotherSourceOfKeysDoesNotKeepTheOldOnes() throws Exception {
+        List<IssuerOptions> changed =
+                IssuerOptions.parse("url=" + robots.url + ",audience=etcd,jwks-url=" + robots.url + "/absent");
+        try (OidcAuthenticator next = new OidcAuthenticator(changed, clock, Meters.NONE, KeyFetcher.IDLE_TIMEOUT)) {
+            next.inheritKeys(authenticator);
+            assertThatThrownBy(() -> next.checkToken(sign(robotKey, robot())))
+                    .hasMessageContaining("cannot be fetched");
         }
     }
 
