@@ -67,7 +67,11 @@ record NameConstraints(List<DerValue> permitted, List<DerValue> excluded) {
                         ? exclusion
                         : inDomain(host, base.text());
             }
-            default -> inDomain(text, base.text()) || (exclusion && wildcardCovers(text, base.text()));
+            // With a final dot, a name would escape the exclusion of its domain. Go refuses it too.
+            default ->
+                text.endsWith(".")
+                        ? exclusion
+                        : inDomain(text, base.text()) || (exclusion && wildcardCovers(text, base.text()));
         };
     }
 
