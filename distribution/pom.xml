@@ -35,7 +35,7 @@
       <groupId>dev.quoin</groupId>
       <artifactId>lib.log</artifactId>
     </dependency>
-    <!-- Embedded; see bnd.bnd. -->
+    <!-- One package is embedded; see bnd.bnd. At run time the others come from lib.log and settings. -->
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>gocompat</artifactId>
@@ -149,13 +149,6 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>licenses</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <!-- At run time its packages come from lib.log and settings, which embed them. -->
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
-      <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -47,6 +47,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -179,6 +180,7 @@ final class GrpcMemoryTest {
     }
 
     @Test
+    @Tag("ci")
     void oneConnectionCannotTakeItAll() throws Exception {
         put(clients, "", 1).get();
         for (int i = 0; i < 3_000; i++) {

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ final class IndexImageTest {
     }
 
     @Test
+    @Tag("ci")
     void damagedOrCutOnesAreLeftAlone() throws Exception {
         Random random = new Random(8);
         try (KeyValueStore filled = TestStores.open(store, true)) {

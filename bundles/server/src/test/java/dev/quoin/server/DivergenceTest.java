@@ -29,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Three whole members, of which one comes to have other data than its log says. They are compared every two seconds. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("ci")
 final class DivergenceTest {
 
     private static final String CLUSTER = "a=http://a:1,b=http://b:1,c=http://c:1";

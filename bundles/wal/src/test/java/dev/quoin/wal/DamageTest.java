@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A log that was closed in good order and damaged later opens to what it held, or is refused with file and offset. */
@@ -36,6 +37,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("ci")
     void everyFlippedBitIsHarmlessOrRefused() throws IOException {
         int refused = 0;
         for (Path segment : segments) {

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A log with a damaged record: what can be read around it, against an oracle that knows what the record was. */
@@ -84,6 +85,7 @@ class SalvageTest {
      * and where the oracle knows that it can be, it is.
      */
     @Test
+    @Tag("ci")
     void everyRecordIsReadAroundWhereTheOracleSaysSoAndNothingIsMadeUp() throws IOException {
         int salvaged = 0;
         int refused = 0;

@@ -7,6 +7,7 @@ import dev.quoin.history.Operation.Put;
 import dev.quoin.history.Response.Compared;
 import dev.quoin.history.Response.Found;
 import dev.quoin.history.Response.Written;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories of which a person can say whether they are linearizable. */
@@ -189,6 +190,7 @@ class LinearizabilityTest {
     }
 
     @Test
+    @Tag("ci")
     void isQuickWhereManyOutcomesAreUnknown() {
         for (int i = 0; i < 300; i++) {
             given.beginPut("lost" + i).unknown();

@@ -12,6 +12,7 @@ import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The rows of the hardship table that a simulation can run. Each expects what etcd does in {@code HardshipTest} of
  * {@code itests/compat}, where it also needs no more than the restart of ended members to recover.
  */
+@Tag("ci")
 class HardshipSimulationTest {
 
     private static final long SEED = 1;

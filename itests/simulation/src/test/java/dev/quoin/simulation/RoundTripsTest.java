@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,7 @@ class RoundTripsTest {
     }
 
     @Test
+    @Tag("ci")
     void requestsTakeTheSameRoundTripsWithAuthentication() throws IOException {
         enableAuthentication();
         requireCounts(table());

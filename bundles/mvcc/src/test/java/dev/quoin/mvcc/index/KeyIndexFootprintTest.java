@@ -3,9 +3,11 @@ package dev.quoin.mvcc.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("ci")
 class KeyIndexFootprintTest {
 
     private static final int KEYS = 200_000;

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProposalsTest {
@@ -225,6 +226,7 @@ class ProposalsTest {
     }
 
     @Test
+    @Tag("ci")
     void refusesMoreThanItMayHaveUnderWay() {
         InternalRaftRequest.Builder builder = InternalRaftRequest.newBuilder();
         for (int i = 0; i < PendingRequests.COUNT_MAX; i++) {

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +106,7 @@ class ChurnedFileTest {
 
     /** A bit flipped in a page's header or elements: the same pairs, or a refusal that names file and page. */
     @Test
+    @Tag("ci")
     void neverReadsOtherPairsWhereAHeaderIsDamaged() throws IOException {
         BitSet unused = freePages((int) bytes.getLong(newestMeta() + 32));
         List<Integer> used = new ArrayList<>();

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's example: one command adds a filter to a cluster and switches its engine, while it serves. */
+@Tag("smoke")
 final class DeploymentSmokeTest {
     @Test
     void addsAFilterAndSwitchesTheEngineWithoutLosingAWrite(@TempDir Path directory) throws IOException {

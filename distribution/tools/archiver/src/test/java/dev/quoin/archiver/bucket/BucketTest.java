@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ class BucketTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("ci")
     void writeOnceBucketAcceptsAWriteWhoseResponseIsLostButNoOtherContent(Vendor vendor) throws IOException {
         open(vendor);
         mock.writeOnce = true;

@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class BucketArchiverTest {
     }
 
     @Test
+    @Tag("ci")
     void segmentThatIsStoredAfterATakeoverDoesNotJoinTwoHistories() throws Exception {
         simulation.putAndSettle("pear");
         simulation.pass(Duration.ofSeconds(2));

@@ -6,12 +6,14 @@ import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.http.MockBucket;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link OutageScenario} with each vendor's SDK and a write-once mock of its store. */
 class BucketFaultsTest {
 
     @Seeded(count = 1)
+    @Tag("ci")
     void everyRevisionCanBeExportedAfterFaultsAtAnyRequest(long seed, @TempDir Path directory) throws Exception {
         Random seeds = new Random(seed);
         for (Vendor vendor : Vendor.values()) {

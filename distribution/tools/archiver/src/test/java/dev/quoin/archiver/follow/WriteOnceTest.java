@@ -22,6 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +135,7 @@ class WriteOnceTest {
     }
 
     @Test
+    @Tag("ci")
     void mergingPausesWhileItsPartsCannotBeDeleted() throws Exception {
         start(SETTINGS);
         store.undeletable = name -> true;
