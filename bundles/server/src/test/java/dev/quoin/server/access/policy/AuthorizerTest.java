@@ -214,6 +214,20 @@ class AuthorizerTest {
     }
 
     @Test
+    void aTransactionsPutAndAnOldReadAreRefusedAtEveryVersion() throws Exception {
+        withReader((state, store, latest) -> {
+            InternalRaftRequest old = readersEntry(store, "range { key: 'a' }");
+            apply(state, store, "auth_role_add { name: 'other' }");
+            InternalRaftRequest put = readersEntry(store, "txn { success { request_put { key: 'a' } } }");
+            for (CompatibilityLevel version : CompatibilityLevel.values()) {
+                Authorizer authorizer = new Authorizer(store, () -> state.keyValues.lessor(), true, version::atLeast);
+                assertThat(authorizer.refusalAtApply(old)).hasMessage(EtcdError.AUTH_OLD_REVISION.text());
+                assertThat(authorizer.refusalAtApply(put)).hasMessage(EtcdError.PERMISSION_DENIED.text());
+            }
+        });
+    }
+
+    @Test
     void aCertificateGrantsNothingWithoutClientCertAuth() throws Exception {
         withReader((state, store, authorizer) -> {
             Authorizer without = new Authorizer(store, () -> state.keyValues.lessor(), false, level -> true);
