@@ -13,6 +13,11 @@
   <name>Quoin server</name>
   <description>One member: proposes, persists, replicates, applies and answers</description>
 
+  <properties>
+    <!-- The distribution waits for these tests, and little else can be built meanwhile. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>

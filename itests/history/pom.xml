@@ -13,6 +13,8 @@
   <description>What clients saw, and whether one order of events explains it</description>
 
   <properties>
+    <!-- All of it is computing. -->
+    <test.compiler>-XX:+TieredCompilation</test.compiler>
     <bnd.skip>true</bnd.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

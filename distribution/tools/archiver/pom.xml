@@ -14,6 +14,8 @@
   <description>Writes and restores the archive of a continuous backup</description>
 
   <properties>
+    <!-- The distribution waits for these tests, and little else can be built meanwhile. -->
+    <forkCount>2</forkCount>
     <aws.version>2.61.7</aws.version>
     <azure-blob.version>12.37.2</azure-blob.version>
     <azure-identity.version>1.19.0</azure-identity.version>

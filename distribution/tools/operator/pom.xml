@@ -14,6 +14,8 @@
   <description>The Kubernetes operator for EtcdCluster, EtcdBackup and EtcdRestore</description>
 
   <properties>
+    <!-- The distribution waits for these tests, and little else can be built meanwhile. -->
+    <forkCount>2</forkCount>
     <!-- What "etcd-operator -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
     <josdk.version>5.5.0</josdk.version>
