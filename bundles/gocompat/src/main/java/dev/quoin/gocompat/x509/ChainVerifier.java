@@ -1,10 +1,13 @@
 package dev.quoin.gocompat.x509;
 
 import dev.quoin.gocompat.asn1.DerValue;
+import java.io.IOException;
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
+import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -145,12 +148,22 @@ public final class ChainVerifier {
         child.verify(issuer.getPublicKey());
     }
 
-    /** Parameters that name no hash mean SHA-1. */
-    private static boolean isStrongPss(X509Certificate certificate) {
-        byte[] parameters = certificate.getSigAlgParams();
-        return certificate.getSigAlgName().equals("RSASSA-PSS")
-                && parameters != null
-                && DerValue.of(parameters).elements().stream().anyMatch(field -> field.tag() == 0xa0);
+    /** An RSA-PSS signature names its hash in its parameters. */
+    private static boolean isStrongPss(X509Certificate certificate) throws GeneralSecurityException {
+        byte[] encoded = certificate.getSigAlgParams();
+        if (!certificate.getSigAlgName().equals("RSASSA-PSS") || encoded == null) {
+            return false;
+        }
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance("RSASSA-PSS");
+        try {
+            parameters.init(encoded);
+        } catch (IOException e) {
+            return false;
+        }
+        return parameters
+                .getParameterSpec(PSSParameterSpec.class)
+                .getDigestAlgorithm()
+                .matches("SHA-(256|384|512)");
     }
 
     /** What holds for every certificate of a path, the root included. */

@@ -52,26 +52,27 @@ record NameConstraints(List<DerValue> permitted, List<DerValue> excluded) {
         return bases.stream().filter(base -> base.tag() == name.tag()).toList();
     }
 
-    /** A name that cannot be judged matches every exclusion and no permission. */
+    /**
+     * A name that cannot be judged matches every exclusion and no permission. As in Go, that includes a host with a final dot,
+     * which would escape the exclusion of its domain.
+     */
     private static boolean matches(DerValue name, DerValue base, boolean exclusion) {
-        String text = name.text();
+        if (name.tag() == CertificateNames.IP) {
+            return inNetwork(name.content(), base.content());
+        }
+        String text =
+                name.tag() == CertificateNames.URI ? URI.create(name.text()).getHost() : name.text();
+        if (text == null || text.endsWith(".")) {
+            return exclusion;
+        }
         return switch (name.tag()) {
-            case CertificateNames.IP -> inNetwork(name.content(), base.content());
             case CertificateNames.EMAIL ->
                 base.text().contains("@")
                         ? base.text().equalsIgnoreCase(text)
                         : inDomain(text.substring(text.lastIndexOf('@') + 1), base.text());
-            case CertificateNames.URI -> {
-                String host = URI.create(text).getHost();
-                yield (host == null || CertificateNames.address(host) != null)
-                        ? exclusion
-                        : inDomain(host, base.text());
-            }
-            // With a final dot, a name would escape the exclusion of its domain. Go refuses it too.
-            default ->
-                text.endsWith(".")
-                        ? exclusion
-                        : inDomain(text, base.text()) || (exclusion && wildcardCovers(text, base.text()));
+            case CertificateNames.URI ->
+                CertificateNames.address(text) != null ? exclusion : inDomain(text, base.text());
+            default -> inDomain(text, base.text()) || (exclusion && wildcardCovers(text, base.text()));
         };
     }
 

@@ -146,6 +146,7 @@ class ChainVerifierTest {
         "1024, SHA256withRSAandMGF1, accepted",
         "1024, SHA1withRSA, insecure algorithm",
         "1024, SHA1withRSAandMGF1, insecure algorithm",
+        "1024, SHA224withRSAandMGF1, insecure algorithm",
         "1024, MD5withRSA, insecure algorithm",
         "768, SHA256withRSA, 768-bit keys are insecure"
     })
@@ -181,11 +182,14 @@ class ChainVerifierTest {
             ip:192.0.2.0/25  | ip:2001:db8::1           | false | true
             email:a.test     | email:bob@a.test         | true  | false
             email:a.test     | email:a.test@b.test      | false | true
+            email:a.test     | email:bob@a.test.        | false | false
+            email:bob@a.test | email:bob@a.test.        | false | false
             email:bob@a.test | email:bob@a.test         | true  | false
             email:bob@a.test | email:eve@a.test         | false | true
             uri:a.test       | uri:spiffe://a.test/b    | true  | false
             uri:a.test       | uri:spiffe://b/a.test    | false | true
             uri:a.test       | uri:spiffe://192.0.2.1/b | false | false
+            uri:a.test       | uri:spiffe://a.test./b   | false | false
             uri:a.test       | uri:urn:a.test           | false | false
             """)
     void anAuthorityCertifiesOnlyNamesWithinItsConstraints(
