@@ -132,6 +132,8 @@
     <test.plain>true</test.plain>
     <!-- integration-test in the modules whose tests need jars or the distribution. -->
     <test.phase>test</test.phase>
+    <!-- For the suites that only read a built distribution, where "mvn test -Dtest=NAME" can run a test. -->
+    <suite.phase>integration-test</suite.phase>
     <test.heap>-Xmx512m</test.heap>
     <test.agent/>
 
@@ -871,6 +873,19 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
       <properties>
         <excludedGroups/>
         <smoke.groups/>
+        <suite.phase>test</suite.phase>
+        <test.plain>false</test.plain>
+      </properties>
+    </profile>
+    <profile>
+      <id>one-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
         <test.plain>false</test.plain>
       </properties>
     </profile>

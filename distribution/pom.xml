@@ -190,6 +190,7 @@
                   <includes>
                     <include>kar/**</include>
                     <include>quoin/bin/**</include>
+                    <include>quoin/etc/**</include>
                     <include>quoin/features/**</include>
                     <include>quoin/kubernetes/**</include>
                     <include>quoin/lib/**</include>

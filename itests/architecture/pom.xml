@@ -13,7 +13,7 @@
   <description>The boundaries between bundles, as their manifests and classes show them</description>
 
   <properties>
-    <test.phase>integration-test</test.phase>
+    <test.phase>${suite.phase}</test.phase>
     <!-- -Drewrite rewrites the golden files. -->
     <rewrite>no</rewrite>
     <bnd.skip>true</bnd.skip>

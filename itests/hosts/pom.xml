@@ -13,7 +13,7 @@
   <description>Quoin in other people's applications, which are built outside the reactor</description>
 
   <properties>
-    <test.phase>integration-test</test.phase>
+    <test.phase>${suite.phase}</test.phase>
     <groups>${smoke.groups}</groups>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>

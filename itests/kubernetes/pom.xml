@@ -13,7 +13,7 @@
   <description>The built operator against a real Kubernetes node</description>
 
   <properties>
-    <test.phase>integration-test</test.phase>
+    <test.phase>${suite.phase}</test.phase>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -13,7 +13,7 @@
   <description>The built distribution while its bundles are stopped, started, updated and reverted by bin/quoin</description>
 
   <properties>
-    <test.phase>integration-test</test.phase>
+    <test.phase>${suite.phase}</test.phase>
     <groups>${smoke.groups}</groups>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -299,7 +299,7 @@
         <without.equinox>true</without.equinox>
       </properties>
     </profile>
-    <!-- mvn -Dequinox verify: all tests in the other framework. -->
+    <!-- mvn -Dci -Dequinox verify: all tests in the other framework. -->
     <profile>
       <id>equinox</id>
       <activation>

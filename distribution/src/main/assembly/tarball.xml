@@ -56,10 +56,20 @@
       <outputDirectory>/</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
-      <excludes>
-        <exclude>bin/**</exclude>
-        <exclude>shared/**</exclude>
-      </excludes>
+      <!-- By name, because a member that was started in this directory has left its data there. -->
+      <includes>
+        <include>LICENSE</include>
+        <include>NOTICE</include>
+        <include>index.xml</include>
+        <include>sbom.cdx.json</include>
+        <include>etc/**</include>
+        <include>features/**</include>
+        <include>kubernetes/**</include>
+        <include>lib/**</include>
+        <include>licenses/**</include>
+        <include>sdk/**</include>
+        <include>system/**</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}/quoin/bin</directory>

@@ -130,6 +130,16 @@ final class ShadedTransportTest {
     }
 
     @Test
+    void theClientUsesTheShadedTransportExactlyIfItsJarIsThere() {
+        boolean packaged = getClass().getResource("/dev/quoin/shaded/io/grpc/Status.class") != null;
+        try (Transport transport = new Transport(Client.builder())) {
+            var dialled = transport.dial(new EndpointAddress("127.0.0.1", server.getPort(), false));
+            assertThat(dialled.getClass().getPackageName())
+                    .startsWith(packaged ? "dev.quoin.client.shaded" : "io.grpc");
+        }
+    }
+
+    @Test
     void theApplicationsOwnChannelsKeepItsTransport() {
         assertThat(ManagedChannelBuilder.forTarget("localhost:1")).isInstanceOf(NettyChannelBuilder.class);
     }
