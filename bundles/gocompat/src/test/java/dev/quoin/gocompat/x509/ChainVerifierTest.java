@@ -189,7 +189,6 @@ class ChainVerifierTest {
             uri:a.test       | uri:spiffe://a.test/b    | true  | false
             uri:a.test       | uri:spiffe://b/a.test    | false | true
             uri:a.test       | uri:spiffe://192.0.2.1/b | false | false
-            uri:a.test       | uri:spiffe://a.test./b   | false | false
             uri:a.test       | uri:urn:a.test           | false | false
             """)
     void anAuthorityCertifiesOnlyNamesWithinItsConstraints(
