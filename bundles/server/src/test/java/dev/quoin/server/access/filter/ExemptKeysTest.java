@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleDeleteRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGetRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -68,6 +73,30 @@ class ExemptKeysTest {
 
         exempt.remove(CONFIG);
         assertThat(requests("key: '/c/guard'")).noneMatch(request -> exempt.cover(request, true));
+    }
+
+    @Test
+    void rootsOtherPutsAndAnEmptyTransactionAreFiltered() throws Exception {
+        assertThat(exempt.cover(TextFormat.parse("key: '/c/guard'", PutRequest.class), true))
+                .isTrue();
+        assertThat(exempt.cover(TextFormat.parse("key: '/c/other'", PutRequest.class), true))
+                .isFalse();
+        assertThat(exempt.cover(TxnRequest.getDefaultInstance(), true)).isFalse();
+    }
+
+    @Test
+    void onlyRootsRequestsForTheRoleOfTheSettingsBypassTheFilters() {
+        assertThat(roleRequests(RequestFilter.SETTINGS_ROLE))
+                .allMatch(request -> exempt.cover(request, true))
+                .noneMatch(request -> exempt.cover(request, false));
+        assertThat(roleRequests("other")).noneMatch(request -> exempt.cover(request, true));
+    }
+
+    private static List<Message> roleRequests(String role) {
+        return List.of(
+                AuthRoleGetRequest.newBuilder().setRole(role).build(),
+                AuthRoleAddRequest.newBuilder().setName(role).build(),
+                AuthRoleDeleteRequest.newBuilder().setRole(role).build());
     }
 
     private static List<Message> requests(String range) throws Exception {

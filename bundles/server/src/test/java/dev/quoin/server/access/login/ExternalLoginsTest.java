@@ -263,6 +263,15 @@ class ExternalLoginsTest {
     }
 
     @Test
+    void anAuthenticatorStaysExpectedWhenAnotherStarts() {
+        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
+        authenticators.expectDeclared();
+        authenticators.put(byName, Map.of("service.id", 2L, "component.name", "another"));
+        assertThat(use("unknown").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
+        assertThat(authenticators.states()).containsEntry("keys", "waiting").containsValue("active");
+    }
+
+    @Test
     void anExpectedAuthenticatorDoesNotHoldUpTheOthers() {
         declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
         authenticators.expectDeclared();
