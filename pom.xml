@@ -119,6 +119,8 @@
 
     <!-- The linters run with -Dlint. -->
     <lint.warnings>all,-processing</lint.warnings>
+    <!-- A regular expression for the test sources that Error Prone need not check again; itests/verify sets it. -->
+    <lint.checked-tests>none</lint.checked-tests>
     <!-- OFF where the compiler does not show it type annotations; itests/verify knows which do. -->
     <nullaway>ERROR</nullaway>
 
@@ -1003,7 +1005,7 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${lint.checked-tests} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -146,21 +146,6 @@ final class HeadlinesTest {
     }
 
     @Test
-    void aCustomDistributionServes() throws IOException {
-        Path archive = directory.resolve("small.tar.gz");
-        Program.output(
-                Distribution.program("quoin-distribution"), "--features", "api-v3,storage-memory", "--output", archive);
-        Program.output("tar", "-xzf", archive, "-C", directory);
-        assertThat(directory.resolve("small/system/dev/quoin/backend.xodus")).doesNotExist();
-        try (Server small = Server.of(QUOIN, directory.resolve("data"))
-                .program(directory.resolve("small/bin/etcd"))
-                .start()) {
-            put(small, "lime", "sour");
-            assertThat(get(small, "lime")).isEqualTo("sour");
-        }
-    }
-
-    @Test
     void limitsAPrefix() {
         put(member, "/limited/1", "");
         assertSucceeds(

@@ -2,7 +2,10 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Shell;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +32,23 @@ final class CustomDistributionTest {
     Path folder;
 
     @Test
+    @Tag("smoke")
     void aSmallOneServes() throws Exception {
-        servesWithTheChosenFeaturesAlone("memory", "api-v3,storage-memory");
+        Path etcd = build("memory", "api-v3,storage-memory").resolve("bin/etcd");
+        try (Server member = Server.of(Server.Kind.QUOIN, folder.resolve("data"))
+                        .program(etcd)
+                        .start();
+                var client = new dev.quoin.itests.support.Client(member)) {
+            client.put("color", "blue");
+            var read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("color"));
+            assertThat(client.keyValues()
+                            .range(read.build())
+                            .getKvs(0)
+                            .getValue()
+                            .toStringUtf8())
+                    .isEqualTo("blue");
+            assertThat(member.stop()).isZero();
+        }
     }
 
     @Test
@@ -51,6 +69,12 @@ final class CustomDistributionTest {
             value = {"xodus|api-v3,storage-xodus", "everything|quoin"})
     @Tag("long")
     void servesWithTheChosenFeaturesAlone(String name, String features) throws Exception {
+        build(name, features);
+        assertThat(member(name, SERVES)).isEqualTo(SERVED);
+    }
+
+    /** Returns the unpacked distribution, which has only the bundles of these features. */
+    private Path build(String name, String features) throws Exception {
         new Shell(folder).run("""
                         '%s/bin/quoin-distribution' --features %s --output %s.tar.gz
                         tar xzf %s.tar.gz
@@ -58,7 +82,7 @@ final class CustomDistributionTest {
         Path home = folder.resolve(name);
         assertThat(jars(home)).hasSameSizeAs(new Features().expand(features.split(",", -1)));
         assertThat(Files.readString(home.resolve("etc/features.cfg"))).contains(features.replace(",", "\n"));
-        assertThat(member(name, SERVES)).isEqualTo(SERVED);
+        return home;
     }
 
     @Test
