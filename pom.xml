@@ -948,6 +948,8 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
                 <jvmArg>-XX:+UseSerialGC</jvmArg>
                 <jvmArg>-Xmx512m</jvmArg>
               </jvmArgs>
+              <!-- A new JVM is slow. With less, its first test times out, which PIT counts as a detected change. -->
+              <timeoutConstant>15000</timeoutConstant>
               <outputFormats>HTML,CSV</outputFormats>
               <failWhenNoMutations>false</failWhenNoMutations>
             </configuration>

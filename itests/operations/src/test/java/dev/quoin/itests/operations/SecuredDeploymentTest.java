@@ -71,10 +71,8 @@ final class SecuredDeploymentTest {
 
             try (Client root = asRoot(first)) {
                 enableAuthentication(root);
-                try (Program apply = deployer.startApply(file, "--user=alice:" + PASSWORD)) {
-                    assertThat(apply.awaitExit()).as(apply.log()).isOne();
-                    assertThat(apply.log()).contains("permission denied");
-                }
+                assertThat(deployer.fails("apply", file, "--user=alice:" + PASSWORD))
+                        .contains("permission denied");
                 assertThat(root.get("_quoin/deploy/deployment").join()).isEmpty();
                 root.put("forbidden/before", "v").join();
             }
