@@ -30,7 +30,7 @@ final class MavenBuildTest {
         for (String name : Program.output("git", "-C", ROOT, "ls-files", "-z").split("\0", -1)) {
             Path file = ROOT.resolve(name);
             if (name.endsWith("pom.xml")) {
-                write(name, Files.readString(file).replaceFirst("<version>[^<]*", "<version>" + VERSION));
+                write(name, Files.readString(file).replaceFirst("<version>\\d[^<]*", "<version>" + VERSION));
             } else if (Files.isRegularFile(file)) {
                 Files.createDirectories(checkout.path(name).getParent());
                 Files.copy(file, checkout.path(name));
