@@ -13,6 +13,15 @@
     </file>
   </files>
   <fileSets>
+    <!-- The top directory itself, whose mode would otherwise follow the umask of whoever unpacks it. -->
+    <fileSet>
+      <directory>${project.build.directory}/quoin</directory>
+      <outputDirectory>/</outputDirectory>
+      <directoryMode>0755</directoryMode>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+    </fileSet>
     <fileSet>
       <directory>${project.basedir}/examples</directory>
       <outputDirectory>examples</outputDirectory>
