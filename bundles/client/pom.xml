@@ -87,7 +87,7 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <excludePackageNames>dev.quoin.client.shaded</excludePackageNames>
+          <excludePackageNames>dev.quoin.client.*</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>

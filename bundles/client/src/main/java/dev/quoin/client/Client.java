@@ -1,34 +1,42 @@
 package dev.quoin.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
+import dev.quoin.client.connection.Calls;
+import dev.quoin.client.connection.Connection;
+import dev.quoin.client.keys.Txns;
+import dev.quoin.client.lease.Leases;
+import dev.quoin.client.lock.Acquisition;
+import dev.quoin.client.lock.ClaimFuture;
+import dev.quoin.client.lock.Contenders;
+import dev.quoin.client.lock.QueueKeys;
+import dev.quoin.client.reconcile.Store;
+import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
-import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
-import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -37,45 +45,31 @@ import java.util.function.Consumer;
  * An asynchronous client for etcd's v3 API, over endpoints that it dials or over any gRPC channel. Thread-safe.
  *
  * <p>Futures fail with a {@link StatusRuntimeException} that carries the server's code and message. Cancelling a future
- * that this class returned cancels its call.
+ * that this class returned, or letting it time out with {@code orTimeout}, cancels its call.
  *
  * <p>Request methods return without waiting for the server. See {@link ClientBuilder#executor(java.util.concurrent.Executor)} for the threads that run
  * callbacks. Whoever builds a client must close it.
  */
 public final class Client implements AutoCloseable {
-    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
-
-    private final Transport transport;
-    private final Endpoints endpoints;
-    private final FailoverChannel failover;
-    private final Channel channel;
-    private final RenewalStreams renewals;
-    private final ClientBuilder settings;
-    private final Set<Runnable> closeActions;
-    private final boolean ownsTransport;
+    final Store store;
+    final Leases leases;
+    final Map<ReentrantMutex.Holder, ReentrantMutex.Held> threadHolds;
+    private final Contenders contenders;
     private final boolean view;
 
-    Client(ClientBuilder settings, Transport transport, Map<String, Channel> channels, boolean ownsTransport) {
-        this.settings = settings;
-        this.transport = transport;
-        this.ownsTransport = ownsTransport;
-        endpoints = new Endpoints(channels, transport, settings);
-        failover = new FailoverChannel(endpoints, transport, settings);
-        channel = failover;
-        renewals = new RenewalStreams(channel, endpoints);
-        closeActions = ConcurrentHashMap.newKeySet();
+    Client(Connection connection, ByteString namespace) {
+        store = new Store(connection).namespace(namespace);
+        leases = new Leases(store);
+        threadHolds = new ConcurrentHashMap<>();
+        contenders = new Contenders();
         view = false;
     }
 
-    private Client(Client parent, ClientInterceptor interceptor) {
-        settings = parent.settings;
-        transport = parent.transport;
-        endpoints = parent.endpoints;
-        failover = parent.failover;
-        channel = ClientInterceptors.intercept(parent.channel, interceptor);
-        renewals = new RenewalStreams(channel, endpoints);
-        closeActions = parent.closeActions;
-        ownsTransport = parent.ownsTransport;
+    private Client(Client parent, Store store, Leases leases) {
+        this.store = store;
+        this.leases = leases;
+        threadHolds = parent.threadHolds;
+        contenders = parent.contenders;
         view = true;
     }
 
@@ -97,12 +91,12 @@ public final class Client implements AutoCloseable {
      * a {@code token} or {@code authorization} header keeps it.
      */
     public Channel channel() {
-        return channel;
+        return store.channel;
     }
 
     /** Returns the endpoints, as they were given. */
     public List<String> endpoints() {
-        return endpoints.names();
+        return store.connection.endpoints.names();
     }
 
     /**
@@ -110,18 +104,37 @@ public final class Client implements AutoCloseable {
      * {@code Status} and {@code Defragment}. The caller must close it before closing this client.
      */
     public Client forEndpoint(String endpoint) {
-        Channel known = endpoints.channel(endpoint);
-        return known == null
-                ? settings.copy().endpoints(List.of(endpoint)).build()
-                : new Client(settings, transport, Map.of(endpoint, known), false);
+        return new Client(store.connection.forEndpoint(endpoint), store.prefix);
     }
 
     /**
      * Returns a view of this client whose calls, watches and leases pass an interceptor first, for example one that adds a header.
-     * It shares everything with this client; closing it does nothing.
+     * The interceptor must not block. The view shares everything with this client but its streams; closing it does nothing.
      */
     public Client intercept(ClientInterceptor interceptor) {
-        return new Client(this, interceptor);
+        Store intercepted = store.intercept(interceptor);
+        return new Client(this, intercepted, new Leases(intercepted));
+    }
+
+    /**
+     * Returns a view of this client that adds a prefix to all keys and to the names of locks and elections, also on
+     * {@link #channel()}, and removes it from responses. It shares everything with this client; closing it does nothing.
+     *
+     * @since 1.2
+     */
+    public Client namespace(String prefix) {
+        return new Client(this, store.namespace(Keys.of(prefix)), leases);
+    }
+
+    /**
+     * Reports whether the cluster serves this client, by one small linearizable read a second. The client is disconnected when that
+     * read has failed for the failover timeout, or at most 6 seconds.
+     *
+     * @param listener receives the first state and each change, one at a time, on a thread of the client's own
+     * @since 1.2
+     */
+    public ConnectionMonitor onConnectionState(Consumer<ConnectionState> listener) {
+        return ConnectionMonitor.start(store, listener);
     }
 
     /**
@@ -132,42 +145,22 @@ public final class Client implements AutoCloseable {
      * @throws IllegalStateException if this client shares the connection of another
      */
     public void setEndpoints(List<String> urls) {
-        if (!ownsTransport) {
-            throw new IllegalStateException("the client of a single endpoint cannot be given others");
-        }
-        if (urls.isEmpty()) {
-            throw new IllegalArgumentException("etcdclient: no available endpoints");
-        }
-        Map<String, EndpointAddress> addresses = new LinkedHashMap<>();
-        urls.forEach(url -> addresses.put(url, EndpointAddress.parse(url, settings.tls != null)));
-        synchronized (endpoints) {
-            Map<String, Channel> named = new LinkedHashMap<>();
-            addresses.forEach((url, address) -> {
-                Channel known = endpoints.channel(url);
-                named.put(url, known == null ? transport.dial(address) : known);
-            });
-            endpoints.replace(named).forEach(transport::hangUp);
-        }
+        store.connection.setEndpoints(urls);
     }
 
     /** Sends later calls to the next endpoint, for example because the current one returned stale data. */
     public void switchEndpoint() {
-        endpoints.switchEndpoint();
+        store.connection.endpoints.switchEndpoint();
     }
 
     /** Calls any unary gRPC method, with {@link ClientBuilder#requestTimeout(Duration)} as its deadline. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
-        return call(method, request, Calls.withTimeout(settings.requestTimeout));
+        return call(method, request, Calls.withTimeout(store.connection.settings.requestTimeout));
     }
 
     /** Calls any unary gRPC method with the given options. The client's request timeout does not apply. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, CallOptions options) {
-        return Calls.unary(channel, method, request, options);
-    }
-
-    /** Calls a method that writes, with a request that does no harm when it is applied twice, or late. */
-    <Q, R> CompletableFuture<R> callIdempotent(MethodDescriptor<Q, R> method, Q request) {
-        return call(method, request, Calls.withTimeout(settings.requestTimeout).withOption(Calls.IDEMPOTENT, true));
+        return Calls.unary(store.channel, method, request, options);
     }
 
     /** Reads one key, encoded as UTF-8, with a linearizable read. The result is empty if the key does not exist. */
@@ -182,6 +175,15 @@ public final class Client implements AutoCloseable {
         return call(KVGrpc.getRangeMethod(), request);
     }
 
+    /**
+     * Reads the first page of the keys with a prefix, encoded as UTF-8. The page leads to the others.
+     *
+     * @since 1.2
+     */
+    public CompletableFuture<Page> list(String prefix, int pageSize) {
+        return Page.first(this, prefix, pageSize);
+    }
+
     /** Sets a key to a value, encoding both as UTF-8. */
     public CompletableFuture<PutResponse> put(String key, String value) {
         return put(PutRequest.newBuilder()
@@ -193,6 +195,34 @@ public final class Client implements AutoCloseable {
     /** Writes one key with the options of the request, such as a lease. */
     public CompletableFuture<PutResponse> put(PutRequest request) {
         return call(KVGrpc.getPutMethod(), request);
+    }
+
+    /**
+     * Sets a key that does not exist, encoding key and value as UTF-8. Completes with whether it was written.
+     *
+     * @since 1.2
+     */
+    public CompletableFuture<Boolean> putIfAbsent(String key, String value) {
+        return when(Txns.createdAt(Keys.of(key), 0), Txns.put(Keys.of(key), Keys.of(value), 0));
+    }
+
+    /**
+     * Replaces a key's value if it is the expected one, and keeps the key's lease. Completes with whether it was written.
+     *
+     * @since 1.2
+     */
+    public CompletableFuture<Boolean> compareAndSet(String key, String expected, String value) {
+        return when(Txns.hasValue(Keys.of(key), Keys.of(expected)), Txns.replace(Keys.of(key), Keys.of(value)));
+    }
+
+    /**
+     * Replaces a key's value if nobody has written the key since it was read, and keeps its lease. Completes with whether it was
+     * written.
+     *
+     * @since 1.2
+     */
+    public CompletableFuture<Boolean> compareAndSet(KeyValue read, String value) {
+        return when(Txns.modifiedAt(read.getKey(), read.getModRevision()), Txns.replace(read.getKey(), Keys.of(value)));
     }
 
     /** Deletes one key, encoded as UTF-8. It is not an error if the key does not exist. */
@@ -216,27 +246,20 @@ public final class Client implements AutoCloseable {
      * <p>The watch runs until it fails, or until it or this client is closed.
      *
      * @param listener receives responses one at a time, with fragments joined: the creation response once, then events
-     *     and progress notifications, and a response with {@code canceled} set if the server ends the watch. The next
-     *     response is not read until it returns.
+     *     and progress notifications, and a response with {@code canceled} set if the server ends the watch. It may
+     *     block. Whatever it throws ends the watch.
      */
     public Watch watch(WatchCreateRequest request, Consumer<WatchResponse> listener) {
-        return open(new Watch(failover, channel, request, listener, true));
+        return new Watch(store.watch(request, listener));
     }
 
-    /** Whether a call failed for lack of a valid token, which the application's supplier may yet deliver. */
-    boolean awaitsToken(Status failure) {
-        return failover.tokens.areSupplied() && Tokens.isRejection(failure.getDescription());
-    }
-
-    /** A watch that fails where the other would resume. */
-    Watch watchOnce(WatchCreateRequest request, Consumer<WatchResponse> listener) {
-        return open(new Watch(failover, channel, request, listener, false));
-    }
-
-    private Watch open(Watch watch) {
-        closeWithClient(watch::close, watch.done());
-        watch.open();
-        return watch;
+    /**
+     * Returns the builder of a local copy of the keys with a prefix, encoded as UTF-8.
+     *
+     * @since 1.2
+     */
+    public PrefixCache.Builder cache(String prefix) {
+        return new PrefixCache.Builder(store, Keys.of(prefix));
     }
 
     /**
@@ -244,16 +267,13 @@ public final class Client implements AutoCloseable {
      * outages, compactions and restores.
      *
      * @param listener receives all keys with the prefix, in key order, initially and after changes. It runs on the
-     *     mirror's own thread and may block; changes made meanwhile are combined into one call. If it throws, the keys
-     *     are listed again.
+     *     mirror's own thread and may block; changes made meanwhile are combined into one call. If it throws, it is
+     *     called again after a pause.
      * @param failures is called on the same thread when the mirror stops being up to date, and again whenever the
-     *     status code of the failure changes. It must not throw.
+     *     status code of the failure changes.
      */
     public Mirror mirror(ByteString prefix, Consumer<List<KeyValue>> listener, Consumer<Status> failures) {
-        Mirror mirror = new Mirror(this, prefix, Mirror.CHECK_INTERVAL, listener, failures);
-        closeWithClient(mirror::close, mirror.closed);
-        mirror.start();
-        return mirror;
+        return Mirror.start(store, prefix, listener, failures);
     }
 
     /**
@@ -262,23 +282,12 @@ public final class Client implements AutoCloseable {
      * @param ttl the time to live, which is rounded up to whole seconds
      */
     public CompletableFuture<Lease> lease(Duration ttl) {
-        long sent = System.nanoTime();
-        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
-                .setTTL(ttl.plusMillis(999).toSeconds())
-                .build();
-        // A lease that is granted twice has no keys, and expires.
-        return Calls.map(callIdempotent(LeaseGrpc.getLeaseGrantMethod(), request), granted -> {
-            Lease lease = track(new Lease(this, transport, granted.getID(), null));
-            lease.start(sent, Duration.ofSeconds(granted.getTTL()));
-            return lease;
-        });
+        return leases.grant(ttl, store.transport::dispatch, lease -> new Lease(lease, store.connection));
     }
 
     /** Keeps an existing lease alive. The listener receives the response to each renewal. */
     public Lease keepAlive(long leaseId, Consumer<LeaseKeepAliveResponse> listener) {
-        Lease lease = track(new Lease(this, transport, leaseId, listener));
-        lease.adopt(settings.failoverTimeout);
-        return lease;
+        return new Lease(leases.adopt(leaseId, listener), store.connection);
     }
 
     /**
@@ -289,26 +298,54 @@ public final class Client implements AutoCloseable {
      * @since 1.1
      */
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId, Duration timeout) {
-        CompletableFuture<LeaseKeepAliveResponse> result = new CompletableFuture<>();
-        Calls.onDone(
-                renewals.renew(leaseId, timeout, 0),
-                (response, failure) -> transport.callback(() -> {
-                    if (failure == null) {
-                        result.complete(response);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                }));
-        return result;
+        return leases.renewOnce(leaseId, timeout);
+    }
+
+    /**
+     * Returns the builder of a key that exists while the application runs. Key and value are encoded as UTF-8.
+     *
+     * @since 1.2
+     */
+    public Registration.Builder<Registration> registration(String key, String value) {
+        return Registration.builder(this, Keys.of(key), Keys.of(value));
+    }
+
+    /**
+     * Returns the builder of a set of such keys below a prefix, which share one lease.
+     *
+     * @since 1.2
+     */
+    public Registration.Builder<RegistrationGroup> registrationGroup(String prefix) {
+        return RegistrationGroup.builder(this, Keys.of(prefix));
+    }
+
+    /**
+     * Returns the named lock, without contacting the server. A dead holder keeps it for 10 seconds.
+     *
+     * @since 1.2
+     */
+    public Mutex mutex(String name) {
+        return mutex(name, Leases.DEFAULT_TTL);
+    }
+
+    /**
+     * Returns the named lock, without contacting the server.
+     *
+     * @param ttl how long a dead holder keeps it, which is at least one second
+     * @since 1.2
+     */
+    public Mutex mutex(String name, Duration ttl) {
+        return new Mutex(this, target(requireNonNull(name), Leases.checkTtl(ttl), ByteString.EMPTY));
     }
 
     /**
      * Requests a lock, and returns a future that completes when it is acquired. Contenders get the lock in order of
-     * arrival, and each needs its own lease. Cancelling the future withdraws the request. The lock is compatible with
-     * {@code etcdctl lock} and Go's {@code concurrency.Mutex}.
+     * arrival, and each needs its own lease: requests with the same lease are one contender, and hold the lock together.
+     * {@link #mutex} takes care of that. Cancelling the future, or letting it time out with {@code orTimeout}, withdraws the
+     * request. The lock is compatible with {@code etcdctl lock} and Go's {@code concurrency.Mutex}.
      */
     public CompletableFuture<Ownership> lock(String name, Lease lease) {
-        return Contender.enqueue(this, Keys.of(name + "/"), lease, ByteString.EMPTY);
+        return contend(QueueKeys.named(name), lease, ByteString.EMPTY);
     }
 
     /**
@@ -316,41 +353,39 @@ public final class Client implements AutoCloseable {
      * {@code etcdctl elect} and Go's {@code concurrency.Election}.
      */
     public Election election(String name) {
-        return new Election(this, Keys.of(name + "/"));
+        return new Election(this, QueueKeys.named(name));
     }
 
-    RenewalStreams renewals() {
-        return renewals;
+    /**
+     * Returns the builder of a candidate that stays in the named {@linkplain #election election}.
+     *
+     * @since 1.2
+     */
+    public Leadership.Builder leadership(String name) {
+        return new Leadership.Builder(this, name);
     }
 
-    /** Runs a step of a recipe after a short pause. */
-    void later(Runnable step) {
-        var unused = endpoints.pause(RETRY_NANOS, step);
+    CompletableFuture<Ownership> contend(QueueKeys keys, Lease lease, ByteString value) {
+        return ClaimFuture.start(claim -> contenders.enqueue(store, keys, lease.renewed, value, claim), store.transport::dispatch, hold -> new Ownership(this, lease, hold), true);
     }
 
-    private Lease track(Lease lease) {
-        closeWithClient(lease::close, lease.done());
-        return lease;
+    Acquisition.Target target(String name, Duration ttl, ByteString value) {
+        return new Acquisition.Target(store, leases, contenders, QueueKeys.named(name), ttl, value);
     }
 
-    private void closeWithClient(Runnable action, CompletableFuture<?> done) {
-        closeActions.add(action);
-        Calls.onDone(done, (result, failure) -> closeActions.remove(action));
-        if (endpoints.isClosed()) {
-            action.run();
-        }
+    CompletableFuture<Boolean> when(Compare condition, RequestOp write) {
+        return Calls.map(txn(Txns.when(condition, write)), TxnResponse::getSucceeded);
     }
 
-    /** Ends watches, lease renewal, and the connections and threads that this client opened. Leases are not revoked. */
+    /**
+     * Ends watches, caches, lease renewal, and the connections and threads that this client opened. It first closes its
+     * registrations and each {@link Leadership}, and waits up to a second for the cluster to take back what was given up. Other
+     * leases are not revoked, so a lock that is still held is reported as lost, and expires.
+     */
     @Override
     public void close() {
-        if (view) {
-            return;
-        }
-        endpoints.close();
-        closeActions.forEach(Runnable::run);
-        if (ownsTransport) {
-            transport.close();
+        if (!view) {
+            store.close();
         }
     }
 }

@@ -1,20 +1,21 @@
 package dev.quoin.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
+import dev.quoin.client.connection.Connection;
+import dev.quoin.client.connection.Settings;
+import dev.quoin.client.transport.ChannelSettings;
 import dev.quoin.gocompat.token.TokenFile;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and creates a {@link Client}. The client connects on its first call, not when it is built. A builder is
@@ -23,36 +24,14 @@ import org.jspecify.annotations.Nullable;
 public final class ClientBuilder {
     private List<String> endpoints = List.of();
     private List<Channel> channels = List.of();
-
-    @Nullable
-    ClientTls tls;
-
-    @Nullable
-    String user;
-
-    String password = "";
-    Runnable onAuthDisabled = () -> {};
-
-    @Nullable
-    String token;
-
-    @Nullable
-    Supplier<String> tokenSupplier;
-
-    @Nullable
-    Executor executor;
-
-    Map<String, String> proxyVariables = System.getenv();
-    Duration failoverTimeout = Duration.ofSeconds(5);
-    Duration requestTimeout = Duration.ofSeconds(30);
-    Duration keepAliveTime = Duration.ofSeconds(10);
-    Duration keepAliveTimeout = Duration.ofSeconds(10);
-    boolean keepAliveWithoutCalls;
-    Duration monitorTick = Duration.ofMillis(250);
-    int maxSendBytes = Integer.MAX_VALUE;
-    int maxReceiveBytes = Integer.MAX_VALUE;
+    private ByteString namespace = ByteString.EMPTY;
+    final Settings settings = new Settings(() -> forChannel(ClientTls.system()));
 
     ClientBuilder() {}
+
+    private static ChannelSettings.Tls forChannel(ClientTls tls) {
+        return new ChannelSettings.Tls(tls.sslContext(), tls.serverName().orElse(null));
+    }
 
     /**
      * Sets the members to connect to: {@code http://host:port}, {@code https://host:port}, {@code unix://path}, {@code unixs://path},
@@ -83,7 +62,7 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder proxyVariables(Map<String, String> variables) {
-        proxyVariables = Map.copyOf(variables);
+        settings.proxyVariables = Map.copyOf(variables);
         return this;
     }
 
@@ -101,15 +80,17 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder tls(ClientTls files) {
-        tls = files;
+        // Null means that there are no TLS settings.
+        settings.secureByDefault = files != null;
+        settings.tls = () -> forChannel(files == null ? ClientTls.system() : files);
         return this;
     }
 
     /** Authenticates as this user before the first call, and again whenever the server rejects the token. */
     @CanIgnoreReturnValue
     public ClientBuilder credentials(String name, String secret) {
-        user = name;
-        password = secret;
+        settings.user = name;
+        settings.password = secret;
         return this;
     }
 
@@ -119,14 +100,14 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder onAuthDisabled(Runnable listener) {
-        onAuthDisabled = listener;
+        settings.onAuthDisabled = listener;
         return this;
     }
 
     /** Authenticates calls with a token that was obtained elsewhere, such as a JWT. */
     @CanIgnoreReturnValue
     public ClientBuilder token(String value) {
-        token = value;
+        settings.token = value;
         return this;
     }
 
@@ -140,7 +121,7 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder tokenSupplier(Supplier<String> tokens) {
-        tokenSupplier = tokens;
+        settings.tokenSupplier = tokens;
         return this;
     }
 
@@ -161,7 +142,7 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder failoverTimeout(Duration timeout) {
-        failoverTimeout = timeout;
+        settings.failoverTimeout = timeout;
         return this;
     }
 
@@ -171,7 +152,7 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder requestTimeout(Duration timeout) {
-        requestTimeout = timeout;
+        settings.requestTimeout = timeout;
         return this;
     }
 
@@ -185,28 +166,40 @@ public final class ClientBuilder {
      */
     @CanIgnoreReturnValue
     public ClientBuilder keepAlive(Duration time, Duration timeout, boolean withoutCalls) {
-        keepAliveTime = time;
-        keepAliveTimeout = timeout;
-        keepAliveWithoutCalls = withoutCalls;
+        settings.keepAliveTime = time;
+        settings.keepAliveTimeout = timeout;
+        settings.keepAliveWithoutCalls = withoutCalls;
         return this;
     }
 
     /** Limits the size of each sent and received message, in bytes. By default only the server's limits apply. */
     @CanIgnoreReturnValue
     public ClientBuilder maxMessageBytes(int send, int receive) {
-        maxSendBytes = send;
-        maxReceiveBytes = receive;
+        settings.maxSendBytes = send;
+        settings.maxReceiveBytes = receive;
         return this;
     }
 
     /**
      * Sets the executor that runs the callbacks of connections that the client opens itself. The default is a pool of
-     * up to 4,096 daemon threads, on which callbacks may block. With {@code Runnable::run} they run on the I/O thread
-     * and must not block.
+     * up to 4,096 daemon threads, on which callbacks may block. With {@code Runnable::run}, or another executor that
+     * uses its caller's thread, they can run on the I/O thread and must not block. Leases, locks and caches keep working while
+     * the executor is busy.
      */
     @CanIgnoreReturnValue
     public ClientBuilder executor(Executor callbacks) {
-        executor = callbacks;
+        settings.executor = callbacks;
+        return this;
+    }
+
+    /**
+     * Confines the client to the keys with a prefix, as {@link Client#namespace(String)} does for a view.
+     *
+     * @since 1.2
+     */
+    @CanIgnoreReturnValue
+    public ClientBuilder namespace(String prefix) {
+        namespace = Keys.of(prefix);
         return this;
     }
 
@@ -219,44 +212,7 @@ public final class ClientBuilder {
         if (endpoints.isEmpty() && channels.isEmpty()) {
             throw new IllegalArgumentException("etcdclient: no available endpoints");
         }
-        List<EndpointAddress> addresses = new ArrayList<>();
-        for (String endpoint : endpoints) {
-            addresses.add(EndpointAddress.parse(endpoint, tls != null));
-        }
-        ClientBuilder settings = copy();
-        Transport transport = new Transport(settings);
-        Map<String, Channel> named = new LinkedHashMap<>();
-        try {
-            for (int i = 0; i < addresses.size(); i++) {
-                if (!named.containsKey(endpoints.get(i))) {
-                    named.put(endpoints.get(i), transport.dial(addresses.get(i)));
-                }
-            }
-        } catch (RuntimeException e) {
-            transport.close();
-            throw e;
-        }
-        for (Channel channel : channels) {
-            named.put("channel-" + named.size(), channel);
-        }
-        return new Client(settings, transport, named, true);
-    }
-
-    ClientBuilder copy() {
-        ClientBuilder copy = new ClientBuilder()
-                .onAuthDisabled(onAuthDisabled)
-                .failoverTimeout(failoverTimeout)
-                .requestTimeout(requestTimeout)
-                .keepAlive(keepAliveTime, keepAliveTimeout, keepAliveWithoutCalls)
-                .maxMessageBytes(maxSendBytes, maxReceiveBytes);
-        copy.proxyVariables = proxyVariables;
-        copy.monitorTick = monitorTick;
-        copy.tls = tls;
-        copy.user = user;
-        copy.password = password;
-        copy.token = token;
-        copy.tokenSupplier = tokenSupplier;
-        copy.executor = executor;
-        return copy;
+        Settings copy = settings.copy();
+        return new Client(channels.isEmpty() ? Connection.dial(copy, endpoints) : Connection.over(copy, channels), namespace);
     }
 }

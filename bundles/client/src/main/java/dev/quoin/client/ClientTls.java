@@ -1,5 +1,8 @@
 package dev.quoin.client;
 
+import dev.quoin.client.tls.FileIdentity;
+import dev.quoin.client.tls.InsecureTrust;
+import dev.quoin.client.tls.ServerTrust;
 import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.gocompat.pem.SystemAuthorities;
@@ -80,7 +83,7 @@ public final class ClientTls {
             context.init(
                     certFile == null || keyFile == null
                             ? null
-                            : new KeyManager[] {new FileIdentity(certFile, keyFile, check)},
+                            : new KeyManager[] {new FileIdentity(certFile, keyFile, check::check)},
                     skipVerify ? new TrustManager[] {new InsecureTrust()} : trust(caFile),
                     null);
             return of(context);

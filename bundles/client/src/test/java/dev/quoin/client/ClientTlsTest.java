@@ -3,6 +3,7 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.client.tls.FileIdentity;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.itests.support.ConnectProxy;
 import dev.quoin.itests.support.Ports;
@@ -261,3 +262,4 @@ final class ClientTlsTest {
                 .hasMessageEndingWith("absent.crt: no such file or directory");
     }
 }
+

@@ -4,6 +4,7 @@ import static dev.quoin.client.ScriptedMember.at;
 import static dev.quoin.client.ScriptedMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -31,6 +32,7 @@ final class ElectionTest {
     private static final KeyValue FIRST = candidate(1);
     private static final KeyValue SECOND = candidate(2);
     private static final KeyValue OWN = candidate(3);
+    private static final WatchResponse CREATED = WatchResponse.newBuilder().setHeader(at(NOW)).setCreated(true).build();
     private static final WatchResponse COMPACTED =
             WatchResponse.newBuilder().setCanceled(true).setCompactRevision(20).build();
 
@@ -47,21 +49,24 @@ final class ElectionTest {
     @Test
     void aCandidateLooksAgainAfterADeletionOrACompaction() throws Exception {
         CompletableFuture<Ownership> campaign = campaign();
-        created();
         ahead(SECOND);
-        watch().send(deletion(SECOND));
+        var second = watch(SECOND.getKey());
+        second.send(CREATED);
+        ahead(SECOND);
+        second.send(deletion(SECOND));
         ahead(FIRST);
-        watch().send(COMPACTED);
+        watch(FIRST.getKey()).send(COMPACTED);
         assertThat(campaign).isNotDone();
         ahead();
-        assertThat(campaign).isCompletedWithValueMatching(owner -> owner.fencingToken() == OWN.getCreateRevision());
+        assertThat(campaign).succeedsWithin(Await.LIMIT).matches(owner -> owner.fencingToken() == OWN.getCreateRevision());
     }
 
     @Test
     void aCandidateWhoseKeyIsGoneDoesNotLead() throws Exception {
         CompletableFuture<Ownership> campaign = campaign();
-        created();
-        txn().answer(TxnResponse.newBuilder().setSucceeded(false).build());
+        ahead(FIRST);
+        watch(FIRST.getKey()).send(CREATED);
+        answer(range(), range());
         assertThat(failure(campaign)).isEqualTo(Status.Code.ABORTED);
     }
 
@@ -69,18 +74,19 @@ final class ElectionTest {
     void aCampaignOutlastsAnOutage() throws Exception {
         CompletableFuture<Ownership> campaign = campaign();
         txn().end(Status.UNAVAILABLE);
-        created();
+        ahead(FIRST);
+        watch(FIRST.getKey()).send(CREATED);
         txn().end(Status.UNAVAILABLE);
         ahead();
         assertThat(campaign).succeedsWithin(Await.LIMIT);
     }
 
     @Test
-    void aCandidateThatMayNotWatchFailsAndLeavesTheQueue() throws Exception {
+    void aCandidateThatMayNotReadFailsAndLeavesTheQueue() throws Exception {
         CompletableFuture<Ownership> campaign = campaign();
-        created();
         ahead(FIRST);
-        watch().end(Status.PERMISSION_DENIED);
+        watch(FIRST.getKey()).end(Status.PERMISSION_DENIED);
+        txn().end(Status.PERMISSION_DENIED);
         assertThat(failure(campaign)).isEqualTo(Status.Code.PERMISSION_DENIED);
         assertThat(txn().request.getSuccess(0).getRequestDeleteRange().getKey()).isEqualTo(OWN.getKey());
     }
@@ -90,6 +96,7 @@ final class ElectionTest {
         CompletableFuture<Void> observing = election.observe(leaders::add);
         list(FIRST, SECOND, OWN);
         watch().send(deletion(FIRST, SECOND));
+        Await.until("two leaders", () -> leaders.size() >= 2);
         assertThat(leaders).containsExactly(FIRST, OWN);
         assertThat(observing).isNotDone();
     }
@@ -121,19 +128,23 @@ final class ElectionTest {
         return member.next(KVGrpc.getTxnMethod());
     }
 
-    private void created() throws InterruptedException {
-        txn().answer(TxnResponse.newBuilder()
-                .addResponses(ResponseOp.getDefaultInstance())
-                .addResponses(ResponseOp.newBuilder().setResponseRange(range(OWN)))
-                .build());
+    private void ahead(KeyValue... predecessor) throws InterruptedException {
+        answer(range(OWN), range(OWN).toBuilder().addAllKvs(List.of(predecessor)).build());
     }
 
-    private void ahead(KeyValue... predecessor) throws InterruptedException {
+    private void answer(RangeResponse own, RangeResponse newest) throws InterruptedException {
         txn().answer(TxnResponse.newBuilder()
                 .setHeader(at(NOW))
                 .setSucceeded(true)
-                .addResponses(ResponseOp.newBuilder().setResponseRange(range(predecessor)))
+                .addResponses(ResponseOp.newBuilder().setResponseRange(own))
+                .addResponses(ResponseOp.newBuilder().setResponseRange(newest))
                 .build());
+    }
+
+    /** Passes over the candidate's watch on its own key. */
+    private ScriptedMember.Call<WatchRequest, WatchResponse> watch(ByteString key) throws InterruptedException {
+        var stream = member.next(WatchGrpc.getWatchMethod());
+        return stream.request.getCreateRequest().getKey().equals(key) ? stream : watch(key);
     }
 
     private void list(KeyValue... candidates) throws InterruptedException {
@@ -142,7 +153,8 @@ final class ElectionTest {
 
     private ScriptedMember.Call<WatchRequest, WatchResponse> watch() throws InterruptedException {
         var stream = member.next(WatchGrpc.getWatchMethod());
-        assertThat(stream.request.getCreateRequest().getStartRevision()).isEqualTo(NOW + 1);
+        assertThat(stream.request.getCreateRequest().getStartRevision()).isEqualTo(NOW);
+        stream.send(CREATED);
         return stream;
     }
 

@@ -3,6 +3,8 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.client.connection.EndpointAddress;
+import dev.quoin.client.connection.Transport;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.TcpRelay;
@@ -83,13 +85,13 @@ final class HungMemberTest {
                 .failoverTimeout(NEVER)
                 .requestTimeout(NEVER)
                 .keepAlive(NEVER, NEVER, false);
-        builder.monitorTick = TICK;
+        builder.settings.monitorTick = TICK;
         return builder;
     }
 
     /** A client that is connected to the first endpoint, and has made no call. */
     private Client onFirst(ClientBuilder builder) {
-        Transport transport = closedLater(new Transport(builder));
+        Transport transport = closedLater(new Transport(builder.settings));
         channels = Stream.of(first, second)
                 .map(relay -> (ManagedChannel) transport.dial(EndpointAddress.parse(relay.url(), false)))
                 .toList();
@@ -190,12 +192,8 @@ final class HungMemberTest {
         first.hang();
         CompletableFuture<Long> renewed = new CompletableFuture<>();
         // Its copies are a tenth of the timeout apart.
-        Lease lease = new Lease(
-                client,
-                closedLater(new Transport(builder())),
-                granted.id(),
-                response -> renewed.complete(response.getTTL()));
-        lease.adopt(Duration.ofSeconds(9));
+        client.store.connection.settings.failoverTimeout = Duration.ofSeconds(9);
+        client.keepAlive(granted.id(), response -> renewed.complete(response.getTTL()));
         assertThat(renewed.join()).isEqualTo(NEVER.toSeconds());
     }
 

@@ -9,8 +9,11 @@ import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +91,20 @@ final class LeaseTest {
         Lease lease = granted();
         client.close();
         assertThat(lease.done()).isCompleted();
+    }
+
+    @Test
+    void aLeaseWhoseCallerHasGivenUpIsRevokedThroughAnOutage() throws Exception {
+        BlockingQueue<Runnable> busy = new LinkedBlockingQueue<>();
+        try (Client slow = member.client().failoverTimeout(Duration.ZERO).executor(busy::add).build()) {
+            CompletableFuture<Lease> lease = slow.lease(TTL);
+            grant();
+            Runnable delivery = busy.take();
+            lease.completeExceptionally(new TimeoutException());
+            delivery.run();
+            member.next(LeaseGrpc.getLeaseRevokeMethod()).end(Status.UNAVAILABLE);
+            assertThat(member.next(LeaseGrpc.getLeaseRevokeMethod()).request.getID()).isEqualTo(ID);
+        }
     }
 
     private Lease granted() throws InterruptedException {

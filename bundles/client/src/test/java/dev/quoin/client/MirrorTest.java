@@ -3,6 +3,7 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.client.connection.Backoff;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
@@ -24,6 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,10 +111,10 @@ final class MirrorTest {
         };
         try (Server other = SystemEtcd.start(directory, QUICK);
                 Client restored = connect(other.endpoint());
-                Client client = Client.over(proxy);
-                Mirror mirror = new Mirror(client, Keys.of("b/"), Duration.ofMillis(50), this::note, failures::add)) {
+                Client client = Client.over(proxy)) {
+            client.store.connection.settings.checkInterval = Duration.ofMillis(50);
             restored.put("b/restored", "").join();
-            mirror.start();
+            client.mirror(Keys.of("b/"), this::note, failures::add);
             awaitKeys("b/lost");
             current.set(restored);
             awaitKeys("b/restored");
@@ -139,10 +141,11 @@ final class MirrorTest {
     }
 
     @Test
-    void listsAPrefixThatStaysTooLargeSeldom() {
-        assertThat(Mirror.nextPauseMillis(20_000, Status.Code.RESOURCE_EXHAUSTED))
-                .isEqualTo(30_000);
-        assertThat(Mirror.nextPauseMillis(20_000, Status.Code.UNAVAILABLE)).isEqualTo(1000);
+    void pausesGrowUpToTheLongestForTheirFailure() {
+        Backoff backoff = new Backoff();
+        LongStream pauses = LongStream.generate(() -> backoff.nextNanos(Duration.ofSeconds(30))).limit(20);
+        assertThat(Duration.ofNanos(pauses.max().orElseThrow()).toSeconds()).isBetween(22L, 30L);
+        assertThat(Duration.ofNanos(backoff.nextNanos(Backoff.longestAfter(Status.UNAVAILABLE))).toMillis()).isBetween(750L, 1000L);
     }
 
     @Test
@@ -197,7 +200,8 @@ final class MirrorTest {
                     Keys.of("thrown/"),
                     entries -> {
                         if (failures.isEmpty()) {
-                            throw new NoClassDefFoundError("injected");
+                            Thread.currentThread().interrupt();
+ throw new StackOverflowError("injected");
                         }
                         note(entries);
                     },

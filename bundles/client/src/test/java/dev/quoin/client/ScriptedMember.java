@@ -2,6 +2,7 @@ package dev.quoin.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -9,37 +10,46 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A channel on which the test takes each call and answers it. Callbacks run on the thread that answers, or on the timer after a retry. */
+/** A channel on which the test takes each call and answers it. */
 final class ScriptedMember extends Channel {
-    private final BlockingQueue<Call<?, ?>> calls = new LinkedBlockingQueue<>();
+    private final Map<String, BlockingQueue<Call<?, ?>>> calls = new ConcurrentHashMap<>();
+
+    private BlockingQueue<Call<?, ?>> calls(String method) {
+        return calls.computeIfAbsent(method, absent -> new LinkedBlockingQueue<>());
+    }
 
     ClientBuilder client() {
-        return Client.builder().executor(Runnable::run).channels(List.of(this));
+        ClientBuilder builder = Client.builder().channels(List.of(this));
+        builder.settings.checkInterval = Duration.ofHours(1);
+        return builder;
     }
 
     static ResponseHeader at(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    /** Returns the code with which a future has already failed. */
+    /** Returns the code with which a future fails. */
     static Status.Code failure(CompletableFuture<?> future) {
-        assertThat(future).isCompletedExceptionally();
+        assertThat(future).failsWithin(Await.LIMIT);
+        assertThat(future).isDone();
         return future.handle((result, thrown) -> Status.fromThrowable(thrown).getCode())
                 .join();
     }
 
-    /** Waits for the next call, which must be of this method. */
+    /** Waits for the next call of a method. */
     @SuppressWarnings("unchecked") // The method determines the types.
     <Q, R> Call<Q, R> next(MethodDescriptor<Q, R> method) throws InterruptedException {
-        Call<?, ?> call = calls.poll(1, TimeUnit.MINUTES);
+        Call<?, ?> call = calls(method.getFullMethodName()).poll(1, TimeUnit.MINUTES);
         assertThat(call).as("a call of %s", method.getBareMethodName()).isNotNull();
-        assertThat(call.method).isEqualTo(method.getFullMethodName());
         return (Call<Q, R>) call;
     }
 
@@ -61,6 +71,7 @@ final class ScriptedMember extends Channel {
         /** The call's first message. */
         Q request;
 
+        final BlockingQueue<Q> later = new LinkedBlockingQueue<>();
         volatile boolean cancelled;
 
         private Call(String method) {
@@ -90,8 +101,10 @@ final class ScriptedMember extends Channel {
         public void sendMessage(Q message) {
             if (request == null) {
                 request = message;
-                calls.add(this);
-            }
+                calls(method).add(this);
+            } else {
+ later.add(message);
+ }
         }
 
         @Override

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.client.connection.EndpointAddress;
+import dev.quoin.client.connection.Transport;
 import dev.quoin.client.shaded.ShadedTransport;
 import dev.quoin.client.transport.ChannelSettings;
 import dev.quoin.client.transport.Connector;
@@ -81,7 +83,7 @@ final class ShadedTransportTest {
                 "127.0.0.1",
                 server.getPort(),
                 null,
-                Client.builder().proxyVariables,
+                Client.builder().settings.proxyVariables,
                 new ChannelSettings.KeepAlive(Duration.ZERO, Duration.ZERO, false),
                 Integer.MAX_VALUE));
     }
@@ -132,7 +134,7 @@ final class ShadedTransportTest {
     @Test
     void theClientUsesTheShadedTransportExactlyIfItsJarIsThere() {
         boolean packaged = getClass().getResource("/dev/quoin/shaded/io/grpc/Status.class") != null;
-        try (Transport transport = new Transport(Client.builder())) {
+        try (Transport transport = new Transport(Client.builder().settings)) {
             var dialled = transport.dial(new EndpointAddress("127.0.0.1", server.getPort(), false));
             assertThat(dialled.getClass().getPackageName())
                     .startsWith(packaged ? "dev.quoin.client.shaded" : "io.grpc");

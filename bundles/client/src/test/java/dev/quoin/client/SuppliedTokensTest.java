@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.client.connection.Tokens;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -127,3 +128,4 @@ final class SuppliedTokensTest {
         }
     }
 }
+

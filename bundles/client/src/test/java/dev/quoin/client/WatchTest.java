@@ -6,24 +6,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import io.grpc.Status;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Timeout(120)
 final class WatchTest {
     private static final long CREATED_AT = 10;
 
     private final ScriptedMember member = new ScriptedMember();
     private final Client client = member.client().build();
-    private final List<WatchResponse> received = new ArrayList<>();
+    private final List<WatchResponse> received = new CopyOnWriteArrayList<>();
     private ScriptedMember.Call<WatchRequest, WatchResponse> stream;
     private Watch watch;
 
@@ -39,7 +43,7 @@ final class WatchTest {
         stream.send(fragment(11, "c"));
         stream.send(events(11, "d"));
         stream.send(events(12, "e"));
-        assertThat(received).containsExactly(events(11, "a", "b", "c", "d"), events(12, "e"));
+        awaitReceived(events(11, "a", "b", "c", "d"), events(12, "e"));
     }
 
     @Test
@@ -50,7 +54,7 @@ final class WatchTest {
         assertThat(resume()).isEqualTo(12);
         stream.send(fragment(12, "b"));
         stream.send(events(12, "c"));
-        assertThat(received).containsExactly(events(11, "a"), events(12, "b", "c"));
+        awaitReceived(events(11, "a"), events(12, "b", "c"));
     }
 
     @Test
@@ -65,8 +69,9 @@ final class WatchTest {
         open(start);
         WatchResponse progress =
                 WatchResponse.newBuilder().setHeader(at(20)).setWatchId(watchId).build();
+        watch.requestProgress();
         stream.send(progress);
-        assertThat(received).containsExactly(progress);
+        awaitReceived(progress);
         assertThat(resume()).isEqualTo(next);
     }
 
@@ -78,9 +83,9 @@ final class WatchTest {
                 .setCancelReason("etcdserver: permission denied")
                 .build();
         stream.send(canceled);
-        assertThat(received).containsExactly(canceled);
+        awaitReceived(canceled);
         assertThat(failure(watch.done())).isEqualTo(Status.Code.PERMISSION_DENIED);
-        assertThat(stream.cancelled).isTrue();
+        Await.until("the end of the stream", () -> stream.cancelled);
     }
 
     @Test
@@ -97,8 +102,8 @@ final class WatchTest {
                         .setCanceled(true)
                         .setCancelReason("etcdserver: invalid auth token")
                         .build());
-                assertThat(watch.done()).isNotDone();
                 Await.until("the end of the stream", () -> stream.cancelled);
+                assertThat(watch.done()).isNotDone();
                 stream.end(Status.CANCELLED);
             }
         }
@@ -112,9 +117,9 @@ final class WatchTest {
     }
 
     @Test
-    void aListenersExceptionFailsTheWatch() throws Exception {
+    void aListenersErrorFailsTheWatch() throws Exception {
         watch = client.watch(Keys.watchOfPrefix(Keys.of("")).build(), response -> {
-            throw Status.DATA_LOSS.asRuntimeException();
+            throw new AssertionError(Status.DATA_LOSS.asException());
         });
         accept();
         assertThat(failure(watch.done())).isEqualTo(Status.Code.DATA_LOSS);
@@ -126,7 +131,7 @@ final class WatchTest {
         client.close();
         stream.send(events(11, "late"));
         assertThat(watch.done()).isCompleted();
-        assertThat(stream.cancelled).isTrue();
+        Await.until("the end of the stream", () -> stream.cancelled);
         assertThat(received).isEmpty();
     }
 
@@ -142,6 +147,75 @@ final class WatchTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, true", "10, false"})
+    void aMemberAtALowerRevisionEndsTheWatchOnlyIfTheClusterConfirmsIt(long confirmed, boolean ends) throws Exception {
+        open(0);
+        stream.end(Status.UNAVAILABLE);
+        stream = member.next(WatchGrpc.getWatchMethod());
+        stream.send(created(0).setHeader(at(5)).build());
+        var read = member.next(KVGrpc.getRangeMethod());
+        assertThat(read.request.getSerializable()).isFalse();
+        stream.send(events(11, "newer than the read"));
+        read.answer(RangeResponse.newBuilder().setHeader(at(confirmed)).build());
+        if (ends) {
+            assertThat(failure(watch.done())).isEqualTo(Status.Code.ABORTED);
+        } else {
+            assertThat(resume()).isEqualTo(12);
+        }
+    }
+
+    @Test
+    void aWatchThatAnOldStreamRefusesTriesANewOne() throws Exception {
+        Watch second = joinStream(0);
+        var old = stream;
+        old.send(created(-1).setCanceled(true).setCancelReason("etcdserver: permission denied").build());
+        accept();
+        assertThat(second.created()).succeedsWithin(Await.LIMIT);
+        client.watch(Keys.watchOfPrefix(Keys.of("third")).build(), response -> {});
+        assertThat(stream.later.take().hasCreateRequest()).isTrue();
+        old.send(events(11, "a"));
+        awaitReceived(events(11, "a"));
+    }
+
+    @Test
+    void aWatchThatIsClosedDuringItsCreationIsCanceledAtTheServer() throws Exception {
+        joinStream(0).close();
+        stream.send(created(7).build());
+        assertThat(stream.later.take().getCancelRequest().getWatchId()).isEqualTo(7);
+    }
+
+    @Test
+    void aWatchInTheFutureLeavesTheStreamWhoseProgressItBlocks() throws Exception {
+        Watch future = joinStream(1000);
+        stream.send(created(1).build());
+        future.created().join();
+        watch.requestProgress();
+        assertThat(stream.later.take().hasProgressRequest()).isTrue();
+        member.next(KVGrpc.getRangeMethod()).answer(RangeResponse.newBuilder().setHeader(at(20)).build());
+        assertThat(stream.later.take().getCancelRequest().getWatchId()).isOne();
+        assertThat(stream.later.take().hasProgressRequest()).isTrue();
+        assertThat(member.next(WatchGrpc.getWatchMethod()).request.getCreateRequest().getStartRevision()).isEqualTo(1000);
+    }
+
+    /** Opens a watch, and returns a second one whose request has arrived on the same stream. */
+    private Watch joinStream(long start) throws InterruptedException {
+        client.store.connection.settings.watchStreams = 1;
+        open(0);
+        Watch second = client.watch(Keys.watchOfPrefix(Keys.of("second")).setStartRevision(start).build(), response -> {});
+        assertThat(stream.later.take().hasCreateRequest()).isTrue();
+        return second;
+    }
+
+    private static WatchResponse.Builder created(long id) {
+        return WatchResponse.newBuilder().setHeader(at(CREATED_AT)).setCreated(true).setWatchId(id);
+    }
+
+    private void awaitReceived(WatchResponse... expected) {
+        Await.until("the responses", () -> received.size() >= expected.length);
+        assertThat(received).containsExactly(expected);
+    }
+
     private void open(long start) throws InterruptedException {
         watch = client.watch(
                 Keys.watchOfPrefix(Keys.of(""))
@@ -150,6 +224,7 @@ final class WatchTest {
                         .build(),
                 received::add);
         accept();
+        watch.created().join();
         assertThat(received.remove(0).getCreated()).isTrue();
     }
 

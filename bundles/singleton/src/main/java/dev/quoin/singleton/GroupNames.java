@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reads the setting {@code groups}. */
 final class GroupNames {
-    /** Each takes two threads, a lease and a watch. */
+    /** Each takes a lease and up to two watchers. */
     static final int GROUPS_MAX = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupNames.class);

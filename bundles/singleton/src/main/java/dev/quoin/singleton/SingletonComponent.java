@@ -1,6 +1,7 @@
 package dev.quoin.singleton;
 
 import dev.quoin.client.Client;
+import dev.quoin.client.Leadership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class SingletonComponent {
     private static final int TTL_SECONDS_MIN = 2;
     private static final int TTL_SECONDS_MAX = 3600;
 
-    private final List<Candidate> candidates = new ArrayList<>();
+    private final List<Leadership> candidates = new ArrayList<>();
 
     @Activate
     public SingletonComponent(
@@ -57,19 +58,18 @@ public final class SingletonComponent {
         String framework = context.getProperty(Constants.FRAMEWORK_UUID);
         Duration ttl = Duration.ofSeconds(config.ttl());
         for (String group : GroupNames.valid(config.groups())) {
-            candidates.add(new Candidate(client, config.prefix().strip(), group, framework, ttl, key -> {
+            candidates.add(Candidate.start(client, config.prefix().strip(), group, framework, ttl, leadership -> {
                 Map<String, Object> properties = Map.of(
                         Condition.CONDITION_ID,
                         "quoin.singleton." + group,
                         "quoin.singleton.token",
-                        key.getCreateRevision(),
+                        leadership.fencingToken(),
                         "quoin.singleton.key",
-                        key.getKey().toStringUtf8());
+                        leadership.key().toStringUtf8());
                 return context.registerService(
                         Condition.class, Condition.INSTANCE, FrameworkUtil.asDictionary(properties))::unregister;
             }));
         }
-        candidates.forEach(Candidate::start);
     }
 
     @Deactivate

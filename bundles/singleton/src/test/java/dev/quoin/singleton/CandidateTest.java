@@ -3,6 +3,7 @@ package dev.quoin.singleton;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.client.Client;
+import dev.quoin.client.Leadership;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -31,8 +32,7 @@ class CandidateTest {
             }
         };
         try (Client client = Client.over(broken)) {
-            Candidate candidate = new Candidate(client, "groups/", "g", "f", Duration.ofSeconds(10), key -> () -> {});
-            candidate.start();
+            Leadership candidate = Candidate.start(client, "groups/", "g", "f", Duration.ofSeconds(10), key -> () -> {});
             try {
                 assertThat(calls.await(20, TimeUnit.SECONDS)).isTrue();
             } finally {

@@ -6,12 +6,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
-import dev.quoin.client.Lease;
 import dev.quoin.gocompat.os.SystemFiles;
-import dev.quoin.proxy.grpc.call.Session;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
-import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,25 +18,24 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The proxy's entry under {@code --resolver-prefix}, in the format of etcd's gRPC resolver, and the member list made of it. */
 final class Registration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+    private static final long TTL_SECONDS_MAX = Duration.ofDays(365).toSeconds();
 
     record Options(String address, String prefix, long ttlSeconds) {}
 
     private final Client backend;
     private final Options options;
-    private final Session session;
     private final String hostname = hostname();
+    private volatile Runnable unregister = () -> {};
 
-    Registration(Client backend, ScheduledExecutorService loop, Options options) {
+    Registration(Client backend, Options options) {
         this.backend = backend;
         this.options = options;
-        session = new Session(backend, loop, Duration.ofSeconds(options.ttlSeconds()), this::register);
     }
 
     private static String hostname() {
@@ -56,23 +52,23 @@ final class Registration implements AutoCloseable {
 
     void start() {
         if (!options.prefix().isEmpty()) {
-            session.start();
+            register();
         }
     }
 
-    private CompletableFuture<?> register(Lease lease) {
+    private void register() {
         JsonObject metadata = new JsonObject();
         metadata.addProperty("name", hostname);
         JsonObject entry = new JsonObject();
         entry.addProperty("Op", 0);
         entry.addProperty("Addr", options.address());
         entry.addProperty("Metadata", metadata.toString());
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(Keys.of(options.prefix() + "/" + options.address()))
-                .setValue(Keys.of(entry.toString()))
-                .setLease(lease.id())
-                .build();
-        return backend.put(put)
+        var registration = backend.registration(options.prefix() + "/" + options.address(), entry.toString())
+                .ttl(Duration.ofSeconds(Math.min(options.ttlSeconds(), TTL_SECONDS_MAX)))
+                .onFailure(status -> LOG.atWarn().addKeyValue("error", status.getCode() + ": " + status.getDescription()).log("failed to register the proxy; retrying"))
+                .start();
+        unregister = registration::close;
+        var unused = registration.registered()
                 .thenRun(() -> LOG.atInfo()
                         .addKeyValue("addr", options.address())
                         .addKeyValue("lease-ttl", options.ttlSeconds())
@@ -117,6 +113,6 @@ final class Registration implements AutoCloseable {
 
     @Override
     public void close() {
-        session.close();
+        unregister.run();
     }
 }

@@ -16,7 +16,6 @@ import dev.quoin.proxy.grpc.kv.Leasing;
 import dev.quoin.proxy.grpc.kv.Ordering;
 import dev.quoin.proxy.grpc.kv.RangeCache;
 import dev.quoin.proxy.grpc.lease.KeepAliveProxy;
-import dev.quoin.proxy.grpc.namespace.Namespace;
 import dev.quoin.proxy.grpc.namespace.NamespaceGuard;
 import dev.quoin.proxy.grpc.watch.WatchProxy;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
@@ -78,10 +77,9 @@ final class Services implements AutoCloseable {
     Services(Client cluster, ScheduledExecutorService loop, Meters meters, Options options) {
         this.loop = loop;
         this.options = options;
-        Namespace namespace = options.namespace().isEmpty() ? null : new Namespace(Keys.of(options.namespace()));
         Client charged = cluster.intercept(new ChargedResponses(MemoryBudget.PROCESS));
-        backend = namespace == null ? charged : charged.intercept(namespace);
-        registration = new Registration(backend, loop, options.registration());
+        backend = charged.namespace(options.namespace());
+        registration = new Registration(backend, options.registration());
         Backend direct = new RepeatedReads(Backend.over(backend.channel()), MemoryBudget.PROCESS, loop);
         Ordering ordering = options.ordering() ? new Ordering(direct, cluster, loop) : null;
         Backend ordered = ordering == null ? direct : ordering;
@@ -103,7 +101,7 @@ final class Services implements AutoCloseable {
         for (MethodDescriptor<?, ?> method : CachingBackend.LOCKS_AND_ELECTIONS) {
             unary(method, cached);
         }
-        NamespaceGuard guard = namespace == null ? null : new NamespaceGuard(namespace, charged.channel(), cached);
+        NamespaceGuard guard = options.namespace().isEmpty() ? null : new NamespaceGuard(Keys.of(options.namespace()), charged.channel(), cached);
         unary(LeaseGrpc.getLeaseRevokeMethod(), guard == null ? cached : guard);
         if (guard != null) {
             handle(MaintenanceGrpc.getSnapshotMethod(), guard::refuseSnapshot);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
+import dev.quoin.client.Watch;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.authpb.UserAddOptions;
 import dev.quoin.rpc.etcdserverpb.AuthDisableRequest;
@@ -28,12 +29,15 @@ import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.grpc.v3electionpb.ElectionGrpc;
 import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
+import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.rpc.v3electionpb.CampaignRequest;
 import dev.quoin.rpc.v3electionpb.LeaderKey;
@@ -95,6 +99,30 @@ final class GrpcProxyTest {
         return client.range(Keys.rangeOfPrefix(Keys.of(prefix)).build()).join().getKvsList().stream()
                 .map(stored -> stored.getKey().toStringUtf8())
                 .toList();
+    }
+
+    @Test
+    void aNewWatcherDoesNotJoinOneFromBeforeARestore(@TempDir Path directory) throws Exception {
+        WatchCreateRequest request = Keys.watchOfPrefix(Keys.of("restored")).build();
+        try (Server member = RunningProxy.member(directory);
+                RunningProxy proxy = RunningProxy.of(member, "", "")) {
+            // A plain stub keeps its watcher through the restore, as Go's client does.
+            var old = WatchGrpc.newBlockingV2Stub(proxy.client.channel()).watch();
+            old.write(WatchRequest.newBuilder().setCreateRequest(request).build());
+            assertThat(old.read().getCreated()).isTrue();
+            for (int i = 0; i < 5; i++) {
+                proxy.client.put("restored", "before").join();
+                assertThat(old.read().getEventsCount()).isOne();
+            }
+            member.kill();
+            member.wipe();
+            member.start();
+            CompletableFuture<Event> seen = new CompletableFuture<>();
+            Watch watch = proxy.client.watch(request, response -> response.getEventsList().forEach(seen::complete));
+            assertThat(watch.created().join()).isOne();
+            proxy.client.put("restored", "after").join();
+            assertThat(seen.get().getKv().getModRevision()).isEqualTo(2);
+        }
     }
 
     @Test

@@ -71,13 +71,10 @@ public final class DiscoveryComponent {
             return;
         }
         Publisher publisher = new Publisher(
-                client, Keys.of(config.prefix().strip() + framework + "/"), Duration.ofSeconds(config.ttl()));
+                client, config.prefix().strip() + framework + "/", Duration.ofSeconds(config.ttl()));
         Mirror mirror = client.mirror(
                 Keys.of(config.prefix().strip()),
-                entries -> {
-                    publisher.stored(entries);
-                    remote.stored(entries);
-                },
+                remote::stored,
                 status -> LOG.warn(
                         "cannot follow the remote endpoints, keeping the last: {} {}",
                         status.getCode(),

@@ -53,7 +53,7 @@ final class RemoteEndpoints {
         byId.values().removeIf(endpoint -> framework.equals(endpoint.getFrameworkUUID()));
         parsed = next;
         endpoints = byId;
-        worker.request(0);
+        worker.request();
     }
 
     private static Optional<EndpointDescription> parse(KeyValue entry) {
@@ -89,14 +89,14 @@ final class RemoteEndpoints {
 
     private void listen(Object id, @Nullable Object scope, Listening fresh) {
         listeners.computeIfAbsent(id, absent -> fresh).subscription().scope(scope);
-        worker.request(0);
+        worker.request();
     }
 
     void forget(Object id) {
         Listening gone = listeners.remove(id);
         if (gone != null) {
             gone.subscription().close();
-            worker.request(0);
+            worker.request();
         }
     }
 
@@ -115,7 +115,7 @@ final class RemoteEndpoints {
     /** Reports all endpoints as removed, since no later event will. */
     void close() throws InterruptedException {
         endpoints = Map.of();
-        worker.request(0);
+        worker.request();
         worker.finish();
     }
 }

@@ -22,18 +22,16 @@ final class Worker {
         });
     }
 
-    void request(long delayMillis) {
+    void request() {
         if (!requested.compareAndSet(false, true)) {
             return;
         }
         try {
-            var unused = thread.schedule(
+            thread.execute(
                     () -> {
                         requested.set(false);
                         task.run();
-                    },
-                    delayMillis,
-                    TimeUnit.MILLISECONDS);
+                    });
         } catch (RejectedExecutionException stopped) {
             requested.set(true);
         }
@@ -46,7 +44,7 @@ final class Worker {
         interrupt();
     }
 
-    void interrupt() throws InterruptedException {
+    private void interrupt() throws InterruptedException {
         thread.shutdownNow();
         thread.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
     }

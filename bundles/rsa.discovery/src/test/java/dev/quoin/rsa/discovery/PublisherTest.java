@@ -6,11 +6,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
-import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
-import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -19,9 +22,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.osgi.service.remoteserviceadmin.EndpointDescription;
@@ -29,12 +34,13 @@ import org.osgi.service.remoteserviceadmin.EndpointEvent;
 
 class PublisherTest {
     private final CompletableFuture<ByteString> deleted = new CompletableFuture<>();
+    private final CountDownLatch refused = new CountDownLatch(1);
 
     @Test
     @Timeout(60)
     void aRefusedPutHoldsUpNoWithdrawal() throws Exception {
         try (Client client = Client.over(new FullCluster())) {
-            Publisher publisher = new Publisher(client, Keys.of("/own/"), Duration.ofHours(1));
+            Publisher publisher = new Publisher(client, "/own/", Duration.ofHours(1));
             try {
                 Map<String, Object> properties = Map.of(
                         "endpoint.id",
@@ -45,8 +51,10 @@ class PublisherTest {
                         List.of("tcp"));
                 publisher.endpointChanged(
                         new EndpointEvent(EndpointEvent.ADDED, new EndpointDescription(properties)), "");
-                publisher.stored(List.of(
-                        KeyValue.newBuilder().setKey(Keys.of("/own/gone")).build()));
+                refused.await();
+                Map<String, Object> gone = new HashMap<>(properties);
+                gone.put("endpoint.id", "gone");
+                publisher.endpointChanged(new EndpointEvent(EndpointEvent.REMOVED, new EndpointDescription(gone)), "");
                 assertThat(deleted.get()).isEqualTo(Keys.of("/own/gone"));
             } finally {
                 publisher.close();
@@ -54,7 +62,7 @@ class PublisherTest {
         }
     }
 
-    /** Grants leases and deletes, refuses puts, and leaves all else unanswered. */
+    /** Has one key, grants leases and deletes, refuses puts, and leaves all else unanswered. */
     private final class FullCluster extends Channel {
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
@@ -73,11 +81,14 @@ class PublisherTest {
                                 .setID(1)
                                 .setTTL(grant.getTTL())
                                 .build());
-                    } else if (request instanceof DeleteRangeRequest delete) {
-                        deleted.complete(delete.getKey());
-                        answer(DeleteRangeResponse.getDefaultInstance());
+                    } else if (request instanceof RangeRequest) {
+                        answer(RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(2)).addKvs(KeyValue.newBuilder().setKey(Keys.of("/own/gone")).setLease(1)).build());
+                    } else if (request instanceof TxnRequest txn) {
+                        deleted.complete(txn.getSuccess(0).getRequestDeleteRange().getKey());
+                        answer(TxnResponse.getDefaultInstance());
                     } else if (request instanceof PutRequest) {
                         listener.onClose(Status.RESOURCE_EXHAUSTED, new Metadata());
+                        refused.countDown();
                     }
                 }
 

@@ -64,12 +64,7 @@ public final class Elections {
         KeyQueue queue = new KeyQueue(session, request.getName());
         return queue.join(request.getLease(), request.getValue()).thenCompose(joined -> {
             Ticket ticket = joined.ticket();
-            CompletableFuture<ResponseHeader> valueSet = joined.value().equals(request.getValue())
-                    ? completedFuture(joined.header())
-                    : update(session, ticket, request.getValue())
-                            .exceptionallyCompose(failure -> queue.leave(ticket, failure));
-            return valueSet.thenCompose(
-                            header -> joined.first() ? completedFuture(header) : queue.awaitTurn(ticket, NOT_LEADER))
+            return queue.awaitTurn(joined, NOT_LEADER)
                     .thenApply(elected -> CampaignResponse.newBuilder()
                             .setHeader(joined.header())
                             .setLeader(LeaderKey.newBuilder()

@@ -1,8 +1,5 @@
 package dev.quoin.v3.concurrency;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.google.protobuf.ByteString;
 import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
 import dev.quoin.rpc.v3lockpb.LockRequest;
 import dev.quoin.rpc.v3lockpb.LockResponse;
@@ -33,14 +30,10 @@ public final class Locks {
 
     private static CompletableFuture<LockResponse> lock(Session session, LockRequest request) {
         KeyQueue queue = new KeyQueue(session, request.getName());
-        return queue.join(request.getLease(), ByteString.EMPTY).thenCompose(joined -> {
-            var acquired =
-                    joined.first() ? completedFuture(joined.header()) : queue.awaitTurn(joined.ticket(), EXPIRED);
-            return acquired.thenApply(header -> LockResponse.newBuilder()
+        return queue.join(request.getLease(), null).thenCompose(joined -> queue.awaitTurn(joined, EXPIRED).thenApply(header -> LockResponse.newBuilder()
                     .setHeader(header)
                     .setKey(joined.ticket().key())
-                    .build());
-        });
+                    .build()));
     }
 
     private static CompletableFuture<UnlockResponse> unlock(Session session, UnlockRequest request) {

@@ -44,6 +44,10 @@ final class Session {
     /** Operations in the largest transaction made here. */
     private static final int TXN_OPS_MAX = 2;
 
+    static final String CANCELED = "context canceled";
+
+    private static final long CLEAN_UP_MILLIS = 1000;
+
     private final Member member;
     private final Caller caller;
     private final EventLoop loop;
@@ -69,7 +73,11 @@ final class Session {
     void cancel() {
         cancelled = true;
         login.stop();
-        failWait(new MemberException("context canceled"));
+        failWait(new MemberException(CANCELED));
+    }
+
+    boolean isCancelled() {
+        return cancelled;
     }
 
     private void failWait(MemberException failure) {
@@ -104,6 +112,26 @@ final class Session {
         return ask(reply -> {
             KeyValueChecks.check(request, TXN_OPS_MAX, member.level());
             member.keyValues().txn(caller, request, reply);
+        });
+    }
+
+    /**
+     * Sends a transaction that is harmless at any later time, and repeats it while the cluster is unavailable and the member runs.
+     * The call's memory stays charged for that long. The future has the outcome of the first attempt.
+     */
+    CompletableFuture<TxnResponse> cleanUp(TxnRequest request) {
+        memory.retain();
+        return txn(request).whenComplete((response, thrown) -> {
+            if (thrown instanceof MemberException failure
+                    && (failure.code() == EtcdError.NO_LEADER.code() || failure.text().startsWith(EtcdError.TOO_MANY_REQUESTS.text()))
+                    && !failure.text().startsWith(EtcdError.STOPPED.text())) {
+                var unused = loop.after(CLEAN_UP_MILLIS, () -> {
+                    var unusedAttempt = cleanUp(request);
+                    memory.release();
+                });
+            } else {
+                memory.release();
+            }
         });
     }
 

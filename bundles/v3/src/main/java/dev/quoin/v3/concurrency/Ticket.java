@@ -37,6 +37,12 @@ record Ticket(ByteString key, long revision, long lease) {
                 .build();
     }
 
+    TxnRequest removalIfWrittenAt(long modRevision) {
+        return removal().toBuilder()
+                .addCompare(Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.MOD).setModRevision(modRevision))
+                .build();
+    }
+
     TxnRequest removal() {
         return ifUnchanged()
                 .addSuccess(RequestOp.newBuilder()

@@ -72,6 +72,14 @@ class CommandsTest {
     }
 
     @Test
+    void aHolderIsToldThatItsKeyWasDeleted() {
+        Run holder = run("lock deleted");
+        eventually(() -> assertThat(holder.out()).startsWith("deleted/"));
+        run("del deleted/ --prefix").result();
+        eventually(() -> assertThat(holder.err()).contains("Error: session expired"));
+    }
+
+    @Test
     void warnsOfAUserWhereAuthenticationIsOff() {
         Run get = run("get absent --user root:secret");
         assertThat(get.result()).isEmpty();

@@ -23,10 +23,14 @@ public final class TcpRelay implements AutoCloseable {
         var unused = threads.submit(() -> {
             while (true) {
                 Socket front = listener.accept();
+try {
                 Socket back = new Socket(InetAddress.getLoopbackAddress(), target);
                 sockets.addAll(List.of(front, back));
                 copy(front, back, toServer);
                 copy(back, front, toClient);
+} catch (IOException serverIsDown) {
+front.close();
+}
             }
         });
     }
@@ -76,6 +80,11 @@ public final class TcpRelay implements AutoCloseable {
     /** Keeps connections open but passes nothing on until {@link #restore}. */
     public void hang() {
         hold(true);
+    }
+
+    /** Passes requests on, but no replies until {@link #restore}. A {@link #cut} in between loses them. */
+    public void holdReplies() {
+        toClient.hold(true);
     }
 
     public void restore() {

@@ -1,5 +1,6 @@
 package dev.quoin.proxy.grpc.namespace;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Refuses the two calls that would read or delete keys outside the namespace without naming them. */
 public final class NamespaceGuard implements Backend {
-    private final Namespace namespace;
+    private final ByteString namespace;
     private final Backend cluster;
     private final Backend next;
 
@@ -25,7 +26,7 @@ public final class NamespaceGuard implements Backend {
      *
      * @param cluster the channel outside the namespace
      */
-    public NamespaceGuard(Namespace namespace, Channel cluster, Backend next) {
+    public NamespaceGuard(ByteString namespace, Channel cluster, Backend next) {
         this.namespace = namespace;
         this.cluster = Backend.over(cluster);
         this.next = next;
@@ -42,7 +43,7 @@ public final class NamespaceGuard implements Backend {
                 .build();
         return cluster.call(caller, LeaseGrpc.getLeaseTimeToLiveMethod(), attached)
                 .thenCompose(lease -> {
-                    if (!lease.getKeysList().stream().allMatch(namespace::contains)) {
+                    if (!lease.getKeysList().stream().allMatch(key -> key.startsWith(namespace))) {
                         throw Status.PERMISSION_DENIED
                                 .withDescription("grpc-proxy: the lease has keys outside the namespace")
                                 .asRuntimeException();

@@ -21,6 +21,12 @@ final class Feed {
     /** Where a new watch at the cluster must start: at {@link #next}, or later if it has reported progress since. */
     long resumeAt;
 
+    /**
+     * False while the member is not known to have reached {@link #revision}. The cluster may have been restored, and a new watcher
+     * that joined this feed would then miss its events up to that revision.
+     */
+    boolean joinable = true;
+
     private final Feeds feeds;
     private final Upstream upstream;
 
@@ -40,6 +46,7 @@ final class Feed {
         }
         next = batch.lastRevision + 1;
         resumeAt = next;
+        joinable = true;
         receivers.forEach(watcher -> watcher.stream.deliver(watcher, batch));
         feeds.advanced(this, receivers.size());
     }

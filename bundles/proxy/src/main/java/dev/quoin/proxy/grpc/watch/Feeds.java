@@ -39,7 +39,7 @@ final class Feeds {
     long now(Key key, long revision) {
         long next = revision + 1;
         for (Feed feed : byKey.getOrDefault(key, List.of())) {
-            if (feed.next <= feed.revision + 1) {
+            if (feed.joinable && feed.next <= feed.revision + 1) {
                 next = Math.max(next, feed.next);
             }
         }
@@ -51,7 +51,7 @@ final class Feeds {
         List<Feed> feeds = byKey.computeIfAbsent(watcher.key, key -> new ArrayList<>());
         Feed best = null;
         for (Feed feed : feeds) {
-            if (feed.next <= watcher.next && (best == null || feed.next > best.next)) {
+            if (feed.joinable && feed.next <= watcher.next && (best == null || feed.next > best.next)) {
                 best = feed;
             }
         }
@@ -95,7 +95,7 @@ final class Feeds {
             return;
         }
         for (Feed other : byKey.getOrDefault(feed.key, List.of())) {
-            if (!other.equals(feed) && other.next == feed.next) {
+            if (!other.equals(feed) && other.joinable && other.next == feed.next) {
                 boolean smaller = feed.watchers.size() <= other.watchers.size();
                 merge(smaller ? feed : other, smaller ? other : feed);
                 return;

@@ -213,6 +213,7 @@ final class Upstream {
             slot.id = response.getWatchId();
             slot.createdAt = response.getHeader().getRevision();
             slot.caughtUp = feed.resumeAt > slot.createdAt;
+            feed.joinable = slot.createdAt >= feed.revision;
             feed.revision = Math.max(feed.revision, slot.createdAt);
             if (!slots.containsKey(feed)) {
                 cancel(slot);
@@ -307,6 +308,7 @@ final class Upstream {
             }
             stream = null;
             slots.values().forEach(slot -> slot.id = NO_ID);
+            slots.keySet().forEach(feed -> feed.joinable = false);
             if (isFinal(status)) {
                 List.copyOf(slots.keySet()).forEach(feed -> feed.fail(status));
             }

@@ -12,6 +12,7 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,11 +105,17 @@ final class ConcurrencyCommands {
             }
             if (program.isEmpty()) {
                 session.kvOutput.print(held, false);
-                session.await(CompletableFuture.anyOf(interrupted, lease.done().handle((nothing, failure) -> {
-                    throw Exit.error(Exit.ERROR, "session expired");
-                })));
+                CompletableFuture<Void> lost = new CompletableFuture<>();
+                owner.onLost(reason -> lost.completeExceptionally(Exit.error(Exit.ERROR, "session expired")));
+                session.await(CompletableFuture.anyOf(interrupted, lost));
                 return;
             }
+            // As in etcd, the program is not stopped.
+            owner.onLost(reason -> {
+                if (reason.getCode() != Status.Code.CANCELLED) {
+                    session.terminal.warn("Warning: the lock was lost while the program is running: " + reason.getDescription());
+                }
+            });
             String revision = Long.toString(held.getHeader().getRevision());
             int code = session.terminal.execute(
                     program, Map.of("ETCD_LOCK_KEY", Utf8.text(owner.key()), "ETCD_LOCK_REV", revision));

@@ -1,0 +1,105 @@
+package dev.quoin.client;
+
+import dev.quoin.client.connection.Calls;
+import dev.quoin.client.lock.Acquisition;
+import dev.quoin.client.lock.ClaimFuture;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * A distributed lock, from {@link Client#mutex}. Each acquisition has a lease of its own, so it excludes other threads as well as
+ * other processes, {@code etcdctl lock} and Go's {@code concurrency.Mutex}. Callers get the lock in order of arrival. It is not
+ * reentrant, but {@link #asLock} is. Thread-safe.
+ *
+ * <pre>{@code
+ * try (Ownership held = client.mutex("jobs").lock()) {
+ *     held.put("report", "done").join();
+ * }
+ * }</pre>
+ *
+ * <p>A caller waits through outages. It gets a {@link io.grpc.StatusRuntimeException} if the server refuses, for example for a
+ * missing permission, or if the client is closed.
+ *
+ * @since 1.2
+ */
+public final class Mutex {
+    /** How long {@link #tryLock()} waits for the cluster's answer. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Client client;
+    private final Acquisition.Target target;
+    private final ReentrantMutex reentrant;
+
+    Mutex(Client client, Acquisition.Target target) {
+        this.client = client;
+        this.target = target;
+        reentrant = new ReentrantMutex(this, client.store.prefix.concat(target.keys().prefix()), client.threadHolds);
+    }
+
+    /** Waits for the lock. An interrupt withdraws the request. */
+    public Ownership lock() throws InterruptedException {
+        return await(request(true), Long.MAX_VALUE).orElseThrow();
+    }
+
+    /** Takes the lock if nobody holds it or waits for it. The result is also empty if the cluster does not answer in 5 seconds. */
+    public Optional<Ownership> tryLock() throws InterruptedException {
+        return await(request(false), ANSWER_TIMEOUT.toNanos());
+    }
+
+    /**
+     * Waits a limited time for the lock, and withdraws the request if the result is empty.
+     *
+     * @param timeout the longest wait, which includes two writes to the cluster; zero or less means {@link #tryLock()}
+     */
+    public Optional<Ownership> tryLock(Duration timeout) throws InterruptedException {
+        long nanos = TimeUnit.NANOSECONDS.convert(timeout);
+        return nanos <= 0 ? tryLock() : await(request(true), nanos);
+    }
+
+    /**
+     * Requests the lock without blocking. Cancelling this future, or letting it time out with {@code orTimeout}, withdraws the
+     * request. Doing that to a future that is derived from it does not.
+     */
+    public CompletableFuture<Ownership> lockAsync() {
+        return ClaimFuture.start(target::acquire, client.store.transport::dispatch, hold -> new Ownership(client, hold), true);
+    }
+
+    /**
+     * Returns this lock as a {@link Lock}, which belongs to a thread and is reentrant, also across the mutexes that one client has
+     * for one name. If the lock was lost, {@code unlock} and a further {@code lock} throw an {@link IllegalMonitorStateException}.
+     * It has no conditions.
+     */
+    public Lock asLock() {
+        return reentrant;
+    }
+
+    /** Returns what the current thread has acquired through {@link #asLock} and not yet unlocked, with its fencing token. */
+    public Optional<Ownership> currentOwnership() {
+        return reentrant.current();
+    }
+
+    /** The future completes on the event loop, so a caller may wait for it on the client's executor. */
+    CompletableFuture<Ownership> request(boolean waits) {
+        return ClaimFuture.start(target::acquire, Runnable::run, hold -> new Ownership(client, hold), waits);
+    }
+
+    private static Optional<Ownership> await(CompletableFuture<Ownership> request, long nanos) throws InterruptedException {
+        try {
+            return Optional.of(request.get(nanos, TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            if (!request.cancel(false) && !request.isCompletedExceptionally()) {
+                var unused = request.join().release();
+            }
+            throw e;
+        } catch (TimeoutException | CancellationException | ExecutionException e) {
+            // The lock may have been granted just now.
+            return request.cancel(false) ? Optional.empty() : Optional.of(Calls.join(request));
+        }
+    }
+}

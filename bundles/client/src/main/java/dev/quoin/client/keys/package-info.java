@@ -1,0 +1,5 @@
+/** Key ranges and namespaces. */
+@NullMarked
+package dev.quoin.client.keys;
+
+import org.jspecify.annotations.NullMarked;

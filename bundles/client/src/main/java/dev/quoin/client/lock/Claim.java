@@ -1,0 +1,20 @@
+package dev.quoin.client.lock;
+
+import dev.quoin.client.lease.RenewedLease;
+import io.grpc.Status;
+
+/** A request for a lock or for leadership. It is granted or fails once. It is called on the event loop, and must not block. */
+public interface Claim {
+    void granted(Hold hold);
+
+    void failed(Status reason);
+
+    /** The key is written, and another participant is ahead of it. */
+    default void queued() {}
+
+    /** A step has failed, and will be repeated. */
+    default void retrying(Status reason) {}
+
+    /** A lease has been granted for this claim. */
+    default void leased(RenewedLease lease) {}
+}

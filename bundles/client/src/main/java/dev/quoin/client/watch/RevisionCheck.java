@@ -1,0 +1,108 @@
+package dev.quoin.client.watch;
+
+import dev.quoin.client.connection.Calls;
+import dev.quoin.client.connection.Connection;
+import dev.quoin.client.connection.DelayedTask;
+import dev.quoin.client.connection.RetryPolicy;
+import dev.quoin.client.keys.KeyRange;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import io.grpc.Channel;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * Ends the watchers that have passed revisions which the store no longer has, as after a restore. They would otherwise skip all
+ * events up to their old revision. It also runs periodically, because a proxy keeps its clients' streams open through a restore.
+ */
+public final class RevisionCheck {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Connection connection;
+    private final Channel channel;
+    private final Set<Watcher> watchers;
+    private final DelayedTask next;
+    private final List<LongConsumer> interested = new ArrayList<>();
+    private boolean reading;
+    private boolean urgent;
+    private int failures;
+
+    RevisionCheck(Connection connection, Channel channel, Set<Watcher> watchers) {
+        this.connection = connection;
+        this.channel = channel;
+        this.watchers = watchers;
+        next = new DelayedTask(connection.transport, this::read);
+    }
+
+    public static Status wentBackwards(long from, long to) {
+        return Status.ABORTED.withDescription("the store's revision went backwards from " + from + " to " + to
+                + ", as it does after a restore; the keys must be read again");
+    }
+
+    void watchersChanged() {
+        if (watchers.isEmpty()) {
+            next.cancel();
+        } else {
+            next.schedule(connection.settings.checkInterval.toNanos());
+        }
+    }
+
+    /** Checks at once, and tells the store's revision if the read succeeds. */
+    void checkNow(LongConsumer action) {
+        interested.add(action);
+        checkNow();
+    }
+
+    void checkNow() {
+        urgent = true;
+        read();
+    }
+
+    private void read() {
+        if (reading) {
+            return;
+        }
+        // A linearizable read is at least as new as what was seen before it was sent, but not as what arrives meanwhile.
+        List<Watcher> checked = watchers.stream().filter(Watcher::wasCreated).toList();
+        long[] passed = checked.stream().mapToLong(Watcher::passedRevision).toArray();
+        if (checked.isEmpty()) {
+            watchersChanged();
+            return;
+        }
+        reading = true;
+        boolean wasUrgent = urgent;
+        urgent = false;
+        // After a failure it takes another key, since the user may have lost the permission for this one.
+        RangeRequest probe = KeyRange.revisionProbe(checked.get(Math.floorMod(failures, checked.size())).key());
+        Calls.onDone(connection.callOnLoop(channel, KVGrpc.getRangeMethod(), probe, Calls.withTimeout(READ_TIMEOUT)), (response, failure) -> {
+            reading = false;
+            if (failure == null) {
+                compare(checked, passed, response.getHeader().getRevision());
+            } else {
+                failures++;
+                urgent |= wasUrgent && RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
+            }
+            interested.clear();
+            next.cancel();
+            if (urgent) {
+                next.schedule(RETRY_NANOS);
+            }
+            watchersChanged();
+        });
+    }
+
+    private void compare(List<Watcher> checked, long[] passed, long revision) {
+        for (int i = 0; i < passed.length; i++) {
+            if (revision < passed[i]) {
+                checked.get(i).fail(wentBackwards(passed[i], revision));
+            }
+        }
+        List.copyOf(interested).forEach(action -> action.accept(revision));
+    }
+}

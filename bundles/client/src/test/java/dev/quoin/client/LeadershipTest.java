@@ -1,0 +1,105 @@
+package dev.quoin.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+final class LeadershipTest extends EtcdFixture {
+    private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+
+    private Leadership.Builder candidate(Client through, String name) {
+        return through.leadership("e").value(name).onGained(owner -> calls.add(name + " gained")).onLost(() -> calls.add(name + " lost")).onFailure(failures::add);
+    }
+
+    private void expect(String... next) throws InterruptedException {
+        for (String call : next) {
+            assertThat(calls.take()).isEqualTo(call);
+        }
+    }
+
+    @Test
+    void campaignsAgainAfterADeletionARevocationAndARestore() throws Exception {
+        Leadership leadership = candidate(client, "a").ttl(LONG).start();
+        expect("a gained");
+        direct.delete(leadership.ownership().orElseThrow().key().toStringUtf8()).join();
+        expect("a lost", "a gained");
+        revoke(leadership.ownership().orElseThrow().lease().id());
+        expect("a lost", "a gained");
+        wipe();
+        relay.restore();
+        expect("a lost", "a gained");
+        client.close();
+        assertThat(calls).containsExactly("a lost");
+        awaitKeys("e/", 0);
+    }
+
+    @Test
+    void stepsDownBeforeItsLeaseEndsAndLeadsAgainLater() throws Exception {
+        Leadership first = candidate(client, "a").ttl(Duration.ofSeconds(3)).start();
+        expect("a gained");
+        Leadership second = candidate(direct, "b").start();
+        relay.cut();
+        expect("a lost", "b gained");
+        assertThat(failures.take().getDescription()).contains("the leader's lease");
+        assertThat(first.isLeader()).isFalse();
+        relay.restore();
+        awaitKeys("e/", 2);
+        second.resign();
+        expect("b lost", "a gained");
+    }
+
+    @Test
+    void aTaskThatThrowsGivesUpAndOneThatBlocksIsInterrupted() throws Exception {
+        AtomicBoolean first = new AtomicBoolean(true);
+        Leadership leadership = candidate(client, "a").onGained(owner -> {
+            if (first.getAndSet(false)) {
+                throw new StackOverflowError();
+            }
+            calls.add("working");
+            new CountDownLatch(1).await();
+        }).start();
+        expect("a lost", "working");
+        assertThat(failures.take().getCause()).isInstanceOf(StackOverflowError.class);
+        leadership.closeAsync().join();
+        expect("a lost");
+        awaitKeys("e/", 0);
+    }
+
+    @Test
+    void aTaskThatIgnoresItsInterruptIsToldAndKeepsTheKeyForOneTtl() throws Exception {
+        CompletableFuture<Void> returns = new CompletableFuture<>();
+        Leadership stubborn = candidate(client, "a").ttl(SHORT_TTL).onGained(owner -> {
+            calls.add("working");
+            returns.join();
+        }).start();
+        expect("working");
+        candidate(direct, "b").start();
+        stubborn.resign();
+        expect("a lost", "b gained");
+        returns.complete(null);
+        expect("a lost");
+        awaitKeys("e/", 2);
+    }
+
+    @Test
+    void anObserverReportsThatThereIsNoLeaderAlsoAfterARestore() throws Exception {
+        CompletableFuture<Void> observing = client.election("e").observeLeader(leader -> calls.add(leader.map(entry -> entry.getValue().toStringUtf8()).orElse("none")));
+        expect("none");
+        Lease lease = direct.lease(LONG).join();
+        direct.election("e").campaign(lease, Keys.of("a")).join().close();
+        direct.election("e").campaign(lease, Keys.of("b")).join();
+        direct.election("e").campaign(lease, Keys.of("c")).join();
+        expect("a", "none", "b", "c");
+        wipe();
+        relay.restore();
+        expect("none");
+        client.close();
+        assertThat(observing).isCompleted();
+    }
+}

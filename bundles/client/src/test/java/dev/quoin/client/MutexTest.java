@@ -1,0 +1,131 @@
+package dev.quoin.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Test;
+
+final class MutexTest extends EtcdFixture {
+    private int counter;
+
+    @Test
+    void threadsOfOneClientExcludeEachOther() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        Callable<Boolean> count = () -> {
+            for (int i = 0; i < 10; i++) {
+                try (Ownership held = client.mutex("m").lock()) {
+                    int read = counter;
+                    assertThat(held.put("counter", "" + read).join()).isTrue();
+                    counter = read + 1;
+                }
+            }
+            return true;
+        };
+        for (Future<Boolean> counted : threads.invokeAll(Collections.nCopies(4, count))) {
+            counted.get();
+        }
+        threads.shutdown();
+        assertThat(counter).isEqualTo(40);
+    }
+
+    @Test
+    void contendsWithEtcdctlAndLeavesNothingBehind() throws Exception {
+        Process rival = Etcdctl.process("--endpoints=" + etcd.endpoint(), "lock", namespace + "m").start();
+        Mutex mutex = client.mutex("m", LONG);
+        try {
+            awaitKeys("m/", 1);
+            assertThat(mutex.tryLock()).isEmpty();
+            assertThat(mutex.tryLock(Duration.ofMillis(200))).isEmpty();
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(mutex::lock).isInstanceOf(InterruptedException.class);
+            awaitKeys("m/", 1);
+        } finally {
+            rival.destroy();
+        }
+        Ownership owner = mutex.tryLock(LONG).orElseThrow();
+        owner.close();
+        LeaseTimeToLiveRequest lease = LeaseTimeToLiveRequest.newBuilder().setID(owner.lease().id()).build();
+        Await.until("the revocation", () -> direct.call(LeaseGrpc.getLeaseTimeToLiveMethod(), lease).join().getTTL() < 0);
+    }
+
+    @Test
+    void aWaiterQueuesAgainAfterItsLeaseIsLost() throws Exception {
+        Ownership first = direct.mutex("m").lock();
+        CompletableFuture<Ownership> second = client.mutex("m", LONG).lockAsync();
+        awaitKeys("m/", 2);
+        revoke(stored("m/").stream().mapToLong(KeyValue::getLease).filter(id -> id != first.lease().id()).sum());
+        awaitKeys("m/", 2);
+        first.close();
+        assertThat(second.join().isHeld()).isTrue();
+    }
+
+    @Test
+    void aHolderThatIsCutOffKnowsItBeforeTheNextOneStarts() throws Exception {
+        Ownership owner = client.mutex("m", SHORT_TTL).lock();
+        owner.onLost(failures::add);
+        relay.cut();
+        direct.mutex("m").lock();
+        assertThat(owner.isHeld()).isFalse();
+        assertThat(failures.take().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    @Test
+    void worksAndTellsOfItsLossWhileTheExecutorIsStuck() throws Exception {
+        CompletableFuture<Void> unstuck = new CompletableFuture<>();
+        try (Client stuck = builder().credentials("u", "p").executor(task -> unstuck.join()).build()) {
+            Ownership owner = stuck.mutex("m", Duration.ofSeconds(3)).lock();
+            owner.onLost(failures::add);
+            long expiry = System.nanoTime() + owner.lease().remaining().toNanos();
+            Await.until("a renewal", () -> owner.isHeld() && System.nanoTime() + owner.lease().remaining().toNanos() - expiry > 500_000_000);
+            direct.delete(owner.key().toStringUtf8()).join();
+            assertThat(failures.take().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+        } finally {
+            unstuck.complete(null);
+        }
+    }
+
+    @Test
+    void theLockViewIsReentrantBelongsToItsThreadAndReportsALoss() throws Exception {
+        Lock lock = client.mutex("m").asLock();
+        lock.lock();
+        assertThat(client.mutex("m").asLock().tryLock()).isTrue();
+        lock.unlock();
+        assertThat(CompletableFuture.supplyAsync(lock::tryLock).join()).isFalse();
+        assertThatThrownBy(CompletableFuture.runAsync(lock::unlock)::join).hasMessageContaining("does not hold");
+        Ownership owner = client.mutex("m").currentOwnership().orElseThrow();
+        revoke(owner.lease().id());
+        Await.until("the loss", () -> !owner.isHeld());
+        assertThatThrownBy(lock::lock).hasMessageContaining("was lost");
+        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void closingTheClientWithdrawsWaitersAndLetsTheHoldersKeyExpire() throws Exception {
+        Mutex mutex = client.mutex("m", LONG);
+        Ownership owner = mutex.lock();
+        CompletableFuture<Ownership> waiter = mutex.lockAsync();
+        awaitKeys("m/", 2);
+        client.close();
+        assertThat(owner.isHeld()).isFalse();
+        assertThat(ScriptedMember.failure(waiter)).isEqualTo(Status.Code.CANCELLED);
+        assertThatThrownBy(mutex::lock).hasMessageContaining("the client is closed");
+        awaitKeys("m/", 1);
+        assertThat(stored("m/").get(0).getKey()).isEqualTo(owner.key());
+    }
+}

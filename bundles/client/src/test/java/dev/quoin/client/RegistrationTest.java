@@ -1,0 +1,81 @@
+package dev.quoin.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.Status;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class RegistrationTest extends EtcdFixture {
+    private Registration register(Client through, String value) {
+        Registration registration = through.registration("r", value).ttl(LONG).onFailure(failures::add).start();
+        registration.registered().join();
+        return registration;
+    }
+
+    private KeyValue awaitValue(String value) {
+        Await.until("the value " + value, () -> stored("r").stream().anyMatch(entry -> entry.getValue().equals(Keys.of(value))));
+        return stored("r").get(0);
+    }
+
+    @Test
+    void returnsAfterADeletionAnOverwriteARevocationAndARestore() throws Exception {
+        Registration registration = register(client, "1");
+        assertThat(registration.isRegistered()).isTrue();
+        direct.delete("r").join();
+        awaitValue("1");
+        put("r", "other");
+        revoke(awaitValue("1").getLease());
+        awaitValue("1");
+        wipe();
+        relay.restore();
+        awaitValue("1");
+        registration.update("2");
+        assertThat(registration.registered().join()).isEqualTo(awaitValue("2").getModRevision());
+        client.close();
+        awaitKeys("r", 0);
+        assertThat(ScriptedMember.failure(registration.registered())).isEqualTo(Status.Code.CANCELLED);
+    }
+
+    @Test
+    void returnsAfterAnExpiry() throws Exception {
+        Registration registration = client.registration("r", "1").ttl(Duration.ofSeconds(1)).onFailure(failures::add).start();
+        awaitKeys("r", 1);
+        relay.cut();
+        awaitKeys("r", 0);
+        Await.until("the loss", () -> !registration.isRegistered());
+        relay.restore();
+        awaitKeys("r", 1);
+    }
+
+    @Test
+    void yieldsToALaterRegistrationOfItsKeyUntilThatOneEnds() throws Exception {
+        Registration first = register(client, "first");
+        Registration second = register(direct, "second");
+        assertThat(failures.take().getCode()).isEqualTo(Status.Code.ALREADY_EXISTS);
+        assertThat(first.isRegistered()).isFalse();
+        assertThat(awaitValue("second").getVersion()).isEqualTo(2);
+        second.close();
+        awaitValue("first");
+    }
+
+    @Test
+    void aGroupUndoesItsLatePutAndIsNotHeldUpByARefusedKey() throws Exception {
+        put("g/foreign", "");
+        RegistrationGroup group = holdingFirst(PutRequest.class::isInstance).registrationGroup("g/").ttl(LONG).onFailure(failures::add).start();
+        group.put("late", "");
+        var late = held.take();
+        group.remove("late");
+        late.fail(Status.UNAVAILABLE);
+        group.put("huge", "x".repeat(1_600_000));
+        group.put("kept", "");
+        assertThat(ScriptedMember.failure(group.registered("huge"))).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        group.registered("kept").join();
+        late.send().join();
+        awaitKeys("g/", 2);
+        assertThat(stored("g/")).extracting(entry -> entry.getKey().toStringUtf8()).containsExactly("g/foreign", "g/kept");
+    }
+}
