@@ -366,7 +366,11 @@ public final class Client implements AutoCloseable {
     }
 
     CompletableFuture<Ownership> contend(QueueKeys keys, Lease lease, ByteString value) {
-        return ClaimFuture.start(claim -> contenders.enqueue(store, keys, lease.renewed, value, claim), store.transport::dispatch, hold -> new Ownership(this, lease, hold), true);
+        return ClaimFuture.start(
+                claim -> contenders.enqueue(store, keys, lease.renewed, value, claim),
+                store.transport::dispatch,
+                hold -> new Ownership(this, lease, hold),
+                true);
     }
 
     Acquisition.Target target(String name, Duration ttl, ByteString value) {

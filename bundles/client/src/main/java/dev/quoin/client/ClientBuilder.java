@@ -213,6 +213,7 @@ public final class ClientBuilder {
             throw new IllegalArgumentException("etcdclient: no available endpoints");
         }
         Settings copy = settings.copy();
-        return new Client(channels.isEmpty() ? Connection.dial(copy, endpoints) : Connection.over(copy, channels), namespace);
+        return new Client(
+                channels.isEmpty() ? Connection.dial(copy, endpoints) : Connection.over(copy, channels), namespace);
     }
 }

@@ -37,7 +37,9 @@ public final class Election {
 
     /** Reads the current leader's key and value. The result is empty if there is no leader. */
     public CompletableFuture<Optional<KeyValue>> leader() {
-        return Calls.map(client.range(keys.first()), response -> response.getKvsList().stream().findFirst());
+        return Calls.map(
+                client.range(keys.first()),
+                response -> response.getKvsList().stream().findFirst());
     }
 
     /**

@@ -136,11 +136,13 @@ public final class Leadership implements AutoCloseable {
             Transport transport = client.store.transport;
             Consumer<Lease> campaigning = onCampaign;
             Task task = onGained;
-            Candidacy candidacy = new Candidacy(client.target(name, ttl, value), new Candidacy.Callbacks(
-                    lease -> campaigning.accept(new Lease(lease, client.store.connection)),
-                    hold -> task.run(new Ownership(client, hold)),
-                    onLost,
-                    new Failures(transport, "the candidate for " + Keys.quoted(Keys.of(name)), onFailure)));
+            Candidacy candidacy = new Candidacy(
+                    client.target(name, ttl, value),
+                    new Candidacy.Callbacks(
+                            lease -> campaigning.accept(new Lease(lease, client.store.connection)),
+                            hold -> task.run(new Ownership(client, hold)),
+                            onLost,
+                            new Failures(transport, "the candidate for " + Keys.quoted(Keys.of(name)), onFailure)));
             candidacy.start();
             return new Leadership(client, candidacy);
         }

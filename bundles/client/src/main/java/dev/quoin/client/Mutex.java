@@ -39,7 +39,8 @@ public final class Mutex {
     Mutex(Client client, Acquisition.Target target) {
         this.client = client;
         this.target = target;
-        reentrant = new ReentrantMutex(this, client.store.prefix.concat(target.keys().prefix()), client.threadHolds);
+        reentrant = new ReentrantMutex(
+                this, client.store.prefix.concat(target.keys().prefix()), client.threadHolds);
     }
 
     /** Waits for the lock. An interrupt withdraws the request. */
@@ -67,7 +68,8 @@ public final class Mutex {
      * request. Doing that to a future that is derived from it does not.
      */
     public CompletableFuture<Ownership> lockAsync() {
-        return ClaimFuture.start(target::acquire, client.store.transport::dispatch, hold -> new Ownership(client, hold), true);
+        return ClaimFuture.start(
+                target::acquire, client.store.transport::dispatch, hold -> new Ownership(client, hold), true);
     }
 
     /**
@@ -89,7 +91,8 @@ public final class Mutex {
         return ClaimFuture.start(target::acquire, Runnable::run, hold -> new Ownership(client, hold), waits);
     }
 
-    private static Optional<Ownership> await(CompletableFuture<Ownership> request, long nanos) throws InterruptedException {
+    private static Optional<Ownership> await(CompletableFuture<Ownership> request, long nanos)
+            throws InterruptedException {
         try {
             return Optional.of(request.get(nanos, TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {

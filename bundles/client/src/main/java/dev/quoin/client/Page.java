@@ -64,12 +64,20 @@ public final class Page {
             throw new NoSuchElementException("this is the last page");
         }
         ByteString last = response.getKvs(response.getKvsCount() - 1).getKey();
-        return read(client, request.toBuilder().setKey(KeyRange.after(last)).setRevision(revision()).build());
+        return read(
+                client,
+                request.toBuilder()
+                        .setKey(KeyRange.after(last))
+                        .setRevision(revision())
+                        .build());
     }
 
     /** Returns the entries of this page and all later ones. The stream blocks to read each page when it gets there. */
     public Stream<KeyValue> streamAll() {
-        return Stream.iterate(Optional.of(this), Optional::isPresent, page -> page.filter(Page::hasNext).map(last -> Calls.join(last.next())))
+        return Stream.iterate(
+                        Optional.of(this),
+                        Optional::isPresent,
+                        page -> page.filter(Page::hasNext).map(last -> Calls.join(last.next())))
                 .flatMap(page -> page.orElseThrow().entries().stream());
     }
 }

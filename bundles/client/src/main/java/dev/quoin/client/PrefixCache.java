@@ -41,10 +41,14 @@ public final class PrefixCache implements AutoCloseable {
     private PrefixCache(Builder settings) {
         store = settings.store;
         prefix = settings.prefix;
-        entries = new Entries(KeyRange.ofPrefix(prefix), new Entries.Limit(settings.maxKeys, settings.maxBytes, "delete some, or raise the cache's maxKeys or maxBytes"));
+        entries = new Entries(
+                KeyRange.ofPrefix(prefix),
+                new Entries.Limit(
+                        settings.maxKeys, settings.maxBytes, "delete some, or raise the cache's maxKeys or maxBytes"));
         failures = new Failures(store.transport, name(), settings.onFailure);
         Consumer<CacheEvent> listener = settings.onChange;
-        delivery = new ChangeDelivery(store, listener == null ? null : change -> listener.accept(new CacheEvent(change)), failures);
+        delivery = new ChangeDelivery(
+                store, listener == null ? null : change -> listener.accept(new CacheEvent(change)), failures);
         cache = new RangeCache(store, entries, listener != null, delivery);
     }
 
@@ -60,7 +64,8 @@ public final class PrefixCache implements AutoCloseable {
      */
     public Optional<KeyValue> get(ByteString key) {
         if (!key.startsWith(prefix)) {
-            throw new IllegalArgumentException(Keys.quoted(key) + " cannot be in " + name() + "; give the key with its prefix");
+            throw new IllegalArgumentException(
+                    Keys.quoted(key) + " cannot be in " + name() + "; give the key with its prefix");
         }
         return Optional.ofNullable(loadedEntries().get(key));
     }
@@ -120,7 +125,8 @@ public final class PrefixCache implements AutoCloseable {
         } catch (ExecutionException e) {
             throw Status.fromThrowable(e).asRuntimeException();
         } catch (TimeoutException e) {
-            TimeoutException explained = new TimeoutException(name() + " " + problem + " within " + timeout.toMillis() + " ms");
+            TimeoutException explained =
+                    new TimeoutException(name() + " " + problem + " within " + timeout.toMillis() + " ms");
             explained.initCause(failures.last().isOk() ? e : failures.last().asRuntimeException());
             throw explained;
         } finally {

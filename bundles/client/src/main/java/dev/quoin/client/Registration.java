@@ -104,7 +104,8 @@ public final class Registration implements AutoCloseable {
 
         /** Starts the registration, without waiting. It runs until it or its client is closed. */
         public T start() {
-            Failures failures = new Failures(client.store.transport, "the registration of " + Keys.quoted(range.start()), onFailure);
+            Failures failures = new Failures(
+                    client.store.transport, "the registration of " + Keys.quoted(range.start()), onFailure);
             Registrar registrar = new Registrar(client.store, client.leases, range, ttl, failures);
             registrar.open();
             return handle.apply(registrar);

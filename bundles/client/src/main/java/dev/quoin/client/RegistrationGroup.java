@@ -23,7 +23,8 @@ public final class RegistrationGroup implements AutoCloseable {
     }
 
     static Registration.Builder<RegistrationGroup> builder(Client client, ByteString prefix) {
-        return new Registration.Builder<>(client, KeyRange.ofPrefix(prefix), registrar -> new RegistrationGroup(registrar, prefix));
+        return new Registration.Builder<>(
+                client, KeyRange.ofPrefix(prefix), registrar -> new RegistrationGroup(registrar, prefix));
     }
 
     /** Adds or changes the key that consists of the prefix and a name, without waiting. The value is encoded as UTF-8. */

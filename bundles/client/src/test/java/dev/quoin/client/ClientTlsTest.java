@@ -262,4 +262,3 @@ final class ClientTlsTest {
                 .hasMessageEndingWith("absent.crt: no such file or directory");
     }
 }
-

@@ -32,7 +32,8 @@ final class ElectionTest {
     private static final KeyValue FIRST = candidate(1);
     private static final KeyValue SECOND = candidate(2);
     private static final KeyValue OWN = candidate(3);
-    private static final WatchResponse CREATED = WatchResponse.newBuilder().setHeader(at(NOW)).setCreated(true).build();
+    private static final WatchResponse CREATED =
+            WatchResponse.newBuilder().setHeader(at(NOW)).setCreated(true).build();
     private static final WatchResponse COMPACTED =
             WatchResponse.newBuilder().setCanceled(true).setCompactRevision(20).build();
 
@@ -58,7 +59,9 @@ final class ElectionTest {
         watch(FIRST.getKey()).send(COMPACTED);
         assertThat(campaign).isNotDone();
         ahead();
-        assertThat(campaign).succeedsWithin(Await.LIMIT).matches(owner -> owner.fencingToken() == OWN.getCreateRevision());
+        assertThat(campaign)
+                .succeedsWithin(Await.LIMIT)
+                .matches(owner -> owner.fencingToken() == OWN.getCreateRevision());
     }
 
     @Test
@@ -129,7 +132,9 @@ final class ElectionTest {
     }
 
     private void ahead(KeyValue... predecessor) throws InterruptedException {
-        answer(range(OWN), range(OWN).toBuilder().addAllKvs(List.of(predecessor)).build());
+        answer(
+                range(OWN),
+                range(OWN).toBuilder().addAllKvs(List.of(predecessor)).build());
     }
 
     private void answer(RangeResponse own, RangeResponse newest) throws InterruptedException {

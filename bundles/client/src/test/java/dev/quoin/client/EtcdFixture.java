@@ -48,7 +48,8 @@ abstract class EtcdFixture {
 
     @BeforeAll
     static void startEtcd(@TempDir Path directory) throws IOException {
-        etcd = SystemEtcd.start(directory.resolve("data"), "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4");
+        etcd = SystemEtcd.start(
+                directory.resolve("data"), "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4");
     }
 
     @AfterAll
@@ -77,7 +78,8 @@ abstract class EtcdFixture {
     /** Returns a view whose first matching request goes to {@link #held} instead of the server. */
     Client holdingFirst(Predicate<Object> request) {
         AtomicBoolean armed = new AtomicBoolean(true);
-        return client.intercept(new CallRelay(call -> request.test(call.message()) && armed.getAndSet(false) && held.add(call)));
+        return client.intercept(
+                new CallRelay(call -> request.test(call.message()) && armed.getAndSet(false) && held.add(call)));
     }
 
     long put(String key, String value) {
@@ -85,11 +87,19 @@ abstract class EtcdFixture {
     }
 
     void compact() {
-        direct.call(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(put("compacted", "")).build()).join();
+        direct.call(
+                        KVGrpc.getCompactMethod(),
+                        CompactionRequest.newBuilder()
+                                .setRevision(put("compacted", ""))
+                                .build())
+                .join();
     }
 
     void revoke(long lease) {
-        direct.call(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
+        direct.call(
+                        LeaseGrpc.getLeaseRevokeMethod(),
+                        LeaseRevokeRequest.newBuilder().setID(lease).build())
+                .join();
     }
 
     List<KeyValue> stored(String prefix) {

@@ -14,7 +14,11 @@ final class LeadershipTest extends EtcdFixture {
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
     private Leadership.Builder candidate(Client through, String name) {
-        return through.leadership("e").value(name).onGained(owner -> calls.add(name + " gained")).onLost(() -> calls.add(name + " lost")).onFailure(failures::add);
+        return through.leadership("e")
+                .value(name)
+                .onGained(owner -> calls.add(name + " gained"))
+                .onLost(() -> calls.add(name + " lost"))
+                .onFailure(failures::add);
     }
 
     private void expect(String... next) throws InterruptedException {
@@ -57,13 +61,15 @@ final class LeadershipTest extends EtcdFixture {
     @Test
     void aTaskThatThrowsGivesUpAndOneThatBlocksIsInterrupted() throws Exception {
         AtomicBoolean first = new AtomicBoolean(true);
-        Leadership leadership = candidate(client, "a").onGained(owner -> {
-            if (first.getAndSet(false)) {
-                throw new StackOverflowError();
-            }
-            calls.add("working");
-            new CountDownLatch(1).await();
-        }).start();
+        Leadership leadership = candidate(client, "a")
+                .onGained(owner -> {
+                    if (first.getAndSet(false)) {
+                        throw new StackOverflowError();
+                    }
+                    calls.add("working");
+                    new CountDownLatch(1).await();
+                })
+                .start();
         expect("a lost", "working");
         assertThat(failures.take().getCause()).isInstanceOf(StackOverflowError.class);
         leadership.closeAsync().join();
@@ -74,10 +80,13 @@ final class LeadershipTest extends EtcdFixture {
     @Test
     void aTaskThatIgnoresItsInterruptIsToldAndKeepsTheKeyForOneTtl() throws Exception {
         CompletableFuture<Void> returns = new CompletableFuture<>();
-        Leadership stubborn = candidate(client, "a").ttl(SHORT_TTL).onGained(owner -> {
-            calls.add("working");
-            returns.join();
-        }).start();
+        Leadership stubborn = candidate(client, "a")
+                .ttl(SHORT_TTL)
+                .onGained(owner -> {
+                    calls.add("working");
+                    returns.join();
+                })
+                .start();
         expect("working");
         candidate(direct, "b").start();
         stubborn.resign();
@@ -89,7 +98,9 @@ final class LeadershipTest extends EtcdFixture {
 
     @Test
     void anObserverReportsThatThereIsNoLeaderAlsoAfterARestore() throws Exception {
-        CompletableFuture<Void> observing = client.election("e").observeLeader(leader -> calls.add(leader.map(entry -> entry.getValue().toStringUtf8()).orElse("none")));
+        CompletableFuture<Void> observing = client.election("e")
+                .observeLeader(leader -> calls.add(
+                        leader.map(entry -> entry.getValue().toStringUtf8()).orElse("none")));
         expect("none");
         Lease lease = direct.lease(LONG).join();
         direct.election("e").campaign(lease, Keys.of("a")).join().close();

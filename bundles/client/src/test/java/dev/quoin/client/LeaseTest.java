@@ -96,14 +96,18 @@ final class LeaseTest {
     @Test
     void aLeaseWhoseCallerHasGivenUpIsRevokedThroughAnOutage() throws Exception {
         BlockingQueue<Runnable> busy = new LinkedBlockingQueue<>();
-        try (Client slow = member.client().failoverTimeout(Duration.ZERO).executor(busy::add).build()) {
+        try (Client slow = member.client()
+                .failoverTimeout(Duration.ZERO)
+                .executor(busy::add)
+                .build()) {
             CompletableFuture<Lease> lease = slow.lease(TTL);
             grant();
             Runnable delivery = busy.take();
             lease.completeExceptionally(new TimeoutException());
             delivery.run();
             member.next(LeaseGrpc.getLeaseRevokeMethod()).end(Status.UNAVAILABLE);
-            assertThat(member.next(LeaseGrpc.getLeaseRevokeMethod()).request.getID()).isEqualTo(ID);
+            assertThat(member.next(LeaseGrpc.getLeaseRevokeMethod()).request.getID())
+                    .isEqualTo(ID);
         }
     }
 

@@ -19,8 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code Client.lock}, whose requests with one lease share a key, with each order of late requests and lost replies. */
 final class LockTest extends EtcdFixture {
-    private static final Predicate<Object> PUT = request -> request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestPut();
-    private static final Predicate<Object> DELETE = request -> request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange();
+    private static final Predicate<Object> PUT =
+            request -> request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestPut();
+    private static final Predicate<Object> DELETE =
+            request -> request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange();
 
     private Lease lease;
 

@@ -143,9 +143,12 @@ final class MirrorTest {
     @Test
     void pausesGrowUpToTheLongestForTheirFailure() {
         Backoff backoff = new Backoff();
-        LongStream pauses = LongStream.generate(() -> backoff.nextNanos(Duration.ofSeconds(30))).limit(20);
+        LongStream pauses = LongStream.generate(() -> backoff.nextNanos(Duration.ofSeconds(30)))
+                .limit(20);
         assertThat(Duration.ofNanos(pauses.max().orElseThrow()).toSeconds()).isBetween(22L, 30L);
-        assertThat(Duration.ofNanos(backoff.nextNanos(Backoff.longestAfter(Status.UNAVAILABLE))).toMillis()).isBetween(750L, 1000L);
+        assertThat(Duration.ofNanos(backoff.nextNanos(Backoff.longestAfter(Status.UNAVAILABLE)))
+                        .toMillis())
+                .isBetween(750L, 1000L);
     }
 
     @Test
@@ -201,7 +204,7 @@ final class MirrorTest {
                     entries -> {
                         if (failures.isEmpty()) {
                             Thread.currentThread().interrupt();
- throw new StackOverflowError("injected");
+                            throw new StackOverflowError("injected");
                         }
                         note(entries);
                     },

@@ -45,7 +45,8 @@ final class MutexTest extends EtcdFixture {
 
     @Test
     void contendsWithEtcdctlAndLeavesNothingBehind() throws Exception {
-        Process rival = Etcdctl.process("--endpoints=" + etcd.endpoint(), "lock", namespace + "m").start();
+        Process rival = Etcdctl.process("--endpoints=" + etcd.endpoint(), "lock", namespace + "m")
+                .start();
         Mutex mutex = client.mutex("m", LONG);
         try {
             awaitKeys("m/", 1);
@@ -59,8 +60,14 @@ final class MutexTest extends EtcdFixture {
         }
         Ownership owner = mutex.tryLock(LONG).orElseThrow();
         owner.close();
-        LeaseTimeToLiveRequest lease = LeaseTimeToLiveRequest.newBuilder().setID(owner.lease().id()).build();
-        Await.until("the revocation", () -> direct.call(LeaseGrpc.getLeaseTimeToLiveMethod(), lease).join().getTTL() < 0);
+        LeaseTimeToLiveRequest lease =
+                LeaseTimeToLiveRequest.newBuilder().setID(owner.lease().id()).build();
+        Await.until(
+                "the revocation",
+                () -> direct.call(LeaseGrpc.getLeaseTimeToLiveMethod(), lease)
+                                .join()
+                                .getTTL()
+                        < 0);
     }
 
     @Test
@@ -68,7 +75,10 @@ final class MutexTest extends EtcdFixture {
         Ownership first = direct.mutex("m").lock();
         CompletableFuture<Ownership> second = client.mutex("m", LONG).lockAsync();
         awaitKeys("m/", 2);
-        revoke(stored("m/").stream().mapToLong(KeyValue::getLease).filter(id -> id != first.lease().id()).sum());
+        revoke(stored("m/").stream()
+                .mapToLong(KeyValue::getLease)
+                .filter(id -> id != first.lease().id())
+                .sum());
         awaitKeys("m/", 2);
         first.close();
         assertThat(second.join().isHeld()).isTrue();
@@ -87,11 +97,15 @@ final class MutexTest extends EtcdFixture {
     @Test
     void worksAndTellsOfItsLossWhileTheExecutorIsStuck() throws Exception {
         CompletableFuture<Void> unstuck = new CompletableFuture<>();
-        try (Client stuck = builder().credentials("u", "p").executor(task -> unstuck.join()).build()) {
+        try (Client stuck =
+                builder().credentials("u", "p").executor(task -> unstuck.join()).build()) {
             Ownership owner = stuck.mutex("m", Duration.ofSeconds(3)).lock();
             owner.onLost(failures::add);
             long expiry = System.nanoTime() + owner.lease().remaining().toNanos();
-            Await.until("a renewal", () -> owner.isHeld() && System.nanoTime() + owner.lease().remaining().toNanos() - expiry > 500_000_000);
+            Await.until(
+                    "a renewal",
+                    () -> owner.isHeld()
+                            && System.nanoTime() + owner.lease().remaining().toNanos() - expiry > 500_000_000);
             direct.delete(owner.key().toStringUtf8()).join();
             assertThat(failures.take().getCode()).isEqualTo(Status.Code.NOT_FOUND);
         } finally {

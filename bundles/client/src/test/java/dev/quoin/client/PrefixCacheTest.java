@@ -29,7 +29,8 @@ final class PrefixCacheTest extends EtcdFixture {
     private void expect(String... next) throws InterruptedException {
         for (String expected : next) {
             CacheEvent event = events.take();
-            assertThat(event.type() + " " + event.key() + (event.isMerged() ? " merged" : "")).isEqualTo(expected);
+            assertThat(event.type() + " " + event.key() + (event.isMerged() ? " merged" : ""))
+                    .isEqualTo(expected);
         }
     }
 
@@ -76,7 +77,8 @@ final class PrefixCacheTest extends EtcdFixture {
         long outside = put("other", "");
         assertThat(cache.reached(outside).join()).isEqualTo(outside);
         CompletableFuture<Long> future = cache.reached(outside + 1000);
-        assertThatThrownBy(() -> cache.awaitRevision(outside + 1000, Duration.ofMillis(200))).hasMessageContaining("has not reached");
+        assertThatThrownBy(() -> cache.awaitRevision(outside + 1000, Duration.ofMillis(200)))
+                .hasMessageContaining("has not reached");
         cache.close();
         assertThat(ScriptedMember.failure(future)).isEqualTo(Status.Code.CANCELLED);
     }
@@ -127,8 +129,14 @@ final class PrefixCacheTest extends EtcdFixture {
 
     @Test
     void loadsItsPagesAtOneRevision() throws Exception {
-        IntStream.range(100, 700).mapToObj(i -> direct.put("c/" + i, "")).toList().forEach(CompletableFuture::join);
-        PrefixCache cache = holdingFirst(request -> request instanceof RangeRequest range && range.getKey().size() > 2).cache("c/").start();
+        IntStream.range(100, 700)
+                .mapToObj(i -> direct.put("c/" + i, ""))
+                .toList()
+                .forEach(CompletableFuture::join);
+        PrefixCache cache = holdingFirst(request ->
+                        request instanceof RangeRequest range && range.getKey().size() > 2)
+                .cache("c/")
+                .start();
         var secondPage = held.take();
         direct.delete("c/100").join();
         long revision = put("c/699", "new");

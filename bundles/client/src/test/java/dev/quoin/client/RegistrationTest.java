@@ -11,13 +11,18 @@ import org.junit.jupiter.api.Test;
 
 final class RegistrationTest extends EtcdFixture {
     private Registration register(Client through, String value) {
-        Registration registration = through.registration("r", value).ttl(LONG).onFailure(failures::add).start();
+        Registration registration = through.registration("r", value)
+                .ttl(LONG)
+                .onFailure(failures::add)
+                .start();
         registration.registered().join();
         return registration;
     }
 
     private KeyValue awaitValue(String value) {
-        Await.until("the value " + value, () -> stored("r").stream().anyMatch(entry -> entry.getValue().equals(Keys.of(value))));
+        Await.until(
+                "the value " + value,
+                () -> stored("r").stream().anyMatch(entry -> entry.getValue().equals(Keys.of(value))));
         return stored("r").get(0);
     }
 
@@ -42,7 +47,10 @@ final class RegistrationTest extends EtcdFixture {
 
     @Test
     void returnsAfterAnExpiry() throws Exception {
-        Registration registration = client.registration("r", "1").ttl(Duration.ofSeconds(1)).onFailure(failures::add).start();
+        Registration registration = client.registration("r", "1")
+                .ttl(Duration.ofSeconds(1))
+                .onFailure(failures::add)
+                .start();
         awaitKeys("r", 1);
         relay.cut();
         awaitKeys("r", 0);
@@ -65,7 +73,11 @@ final class RegistrationTest extends EtcdFixture {
     @Test
     void aGroupUndoesItsLatePutAndIsNotHeldUpByARefusedKey() throws Exception {
         put("g/foreign", "");
-        RegistrationGroup group = holdingFirst(PutRequest.class::isInstance).registrationGroup("g/").ttl(LONG).onFailure(failures::add).start();
+        RegistrationGroup group = holdingFirst(PutRequest.class::isInstance)
+                .registrationGroup("g/")
+                .ttl(LONG)
+                .onFailure(failures::add)
+                .start();
         group.put("late", "");
         var late = held.take();
         group.remove("late");
@@ -76,6 +88,8 @@ final class RegistrationTest extends EtcdFixture {
         group.registered("kept").join();
         late.send().join();
         awaitKeys("g/", 2);
-        assertThat(stored("g/")).extracting(entry -> entry.getKey().toStringUtf8()).containsExactly("g/foreign", "g/kept");
+        assertThat(stored("g/"))
+                .extracting(entry -> entry.getKey().toStringUtf8())
+                .containsExactly("g/foreign", "g/kept");
     }
 }

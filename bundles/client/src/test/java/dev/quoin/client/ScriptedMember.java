@@ -103,8 +103,8 @@ final class ScriptedMember extends Channel {
                 request = message;
                 calls(method).add(this);
             } else {
- later.add(message);
- }
+                later.add(message);
+            }
         }
 
         @Override

@@ -30,10 +30,12 @@ final class SharedWatchesTest extends EtcdFixture {
     }
 
     private static Watch watch(Client through, String key, Consumer<Long> listener) {
-        Watch watch = through.watch(Keys.watchOfPrefix(Keys.of(key)).setWatchId(7).build(), response -> {
-            assertThat(response.getWatchId()).isEqualTo(7);
-            response.getEventsList().forEach(event -> listener.accept(event.getKv().getVersion()));
-        });
+        Watch watch =
+                through.watch(Keys.watchOfPrefix(Keys.of(key)).setWatchId(7).build(), response -> {
+                    assertThat(response.getWatchId()).isEqualTo(7);
+                    response.getEventsList()
+                            .forEach(event -> listener.accept(event.getKv().getVersion()));
+                });
         watch.created().join();
         return watch;
     }
@@ -58,7 +60,9 @@ final class SharedWatchesTest extends EtcdFixture {
         returns.complete(null);
         Await.until("the slow listener", () -> late.size() >= 30 || slow.done().isDone());
         assertThat(slow.done().isCompletedExceptionally()).isEqualTo(compacted);
-        assertThat(late).isNotEmpty().isEqualTo(LongStream.rangeClosed(1, late.size()).boxed().toList());
+        assertThat(late)
+                .isNotEmpty()
+                .isEqualTo(LongStream.rangeClosed(1, late.size()).boxed().toList());
     }
 
     @Test
@@ -87,7 +91,10 @@ final class SharedWatchesTest extends EtcdFixture {
         etcd.print("user", "add", "root:pw");
         etcd.print("user", "grant-role", "root", "root");
         etcd.print("auth", "enable");
-        var dropTokens = AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("pw").build();
+        var dropTokens = AuthUserChangePasswordRequest.newBuilder()
+                .setName("root")
+                .setPassword("pw")
+                .build();
         try (Client root = builder().credentials("root", "pw").build()) {
             watch(root, "k", versions::add);
             root.call(AuthGrpc.getUserChangePasswordMethod(), dropTokens).join();

@@ -21,7 +21,12 @@ final class ShortFormsTest extends EtcdFixture {
         assertThat(client.putIfAbsent("k", "2").join()).isFalse();
         KeyValue stale = client.get("k").join().orElseThrow();
         long lease = client.lease(LONG).join().id();
-        client.put(PutRequest.newBuilder().setKey(stale.getKey()).setValue(stale.getValue()).setLease(lease).build()).join();
+        client.put(PutRequest.newBuilder()
+                        .setKey(stale.getKey())
+                        .setValue(stale.getValue())
+                        .setLease(lease)
+                        .build())
+                .join();
         assertThat(client.compareAndSet(stale, "3").join()).isFalse();
         assertThat(client.compareAndSet("k", "2", "4").join()).isFalse();
         assertThat(client.compareAndSet("k", "1", "5").join()).isTrue();
@@ -36,14 +41,16 @@ final class ShortFormsTest extends EtcdFixture {
         Page first = client.list("p/", 2).join();
         direct.delete("p/d").join();
         assertThat(first.entries()).hasSize(2);
-        assertThat(first.streamAll().map(entry -> entry.getKey().toStringUtf8())).containsExactlyElementsOf(keys);
+        assertThat(first.streamAll().map(entry -> entry.getKey().toStringUtf8()))
+                .containsExactlyElementsOf(keys);
         compact();
         assertThat(ScriptedMember.failure(first.next())).isEqualTo(Status.Code.OUT_OF_RANGE);
     }
 
     @Test
     void namespacesNestAroundInterceptorsAndReachASingleEndpoint() throws Exception {
-        Client nested = client.namespace("a/").intercept(new CallRelay(call -> false)).namespace("b/");
+        Client nested =
+                client.namespace("a/").intercept(new CallRelay(call -> false)).namespace("b/");
         PrefixCache cache = nested.cache("").start();
         cache.awaitLoaded(LONG);
         put("a/c", "outside");

@@ -169,7 +169,10 @@ final class WatchTest {
     void aWatchThatAnOldStreamRefusesTriesANewOne() throws Exception {
         Watch second = joinStream(0);
         var old = stream;
-        old.send(created(-1).setCanceled(true).setCancelReason("etcdserver: permission denied").build());
+        old.send(created(-1)
+                .setCanceled(true)
+                .setCancelReason("etcdserver: permission denied")
+                .build());
         accept();
         assertThat(second.created()).succeedsWithin(Await.LIMIT);
         client.watch(Keys.watchOfPrefix(Keys.of("third")).build(), response -> {});
@@ -192,23 +195,32 @@ final class WatchTest {
         future.created().join();
         watch.requestProgress();
         assertThat(stream.later.take().hasProgressRequest()).isTrue();
-        member.next(KVGrpc.getRangeMethod()).answer(RangeResponse.newBuilder().setHeader(at(20)).build());
+        member.next(KVGrpc.getRangeMethod())
+                .answer(RangeResponse.newBuilder().setHeader(at(20)).build());
         assertThat(stream.later.take().getCancelRequest().getWatchId()).isOne();
         assertThat(stream.later.take().hasProgressRequest()).isTrue();
-        assertThat(member.next(WatchGrpc.getWatchMethod()).request.getCreateRequest().getStartRevision()).isEqualTo(1000);
+        assertThat(member.next(WatchGrpc.getWatchMethod())
+                        .request
+                        .getCreateRequest()
+                        .getStartRevision())
+                .isEqualTo(1000);
     }
 
     /** Opens a watch, and returns a second one whose request has arrived on the same stream. */
     private Watch joinStream(long start) throws InterruptedException {
         client.store.connection.settings.watchStreams = 1;
         open(0);
-        Watch second = client.watch(Keys.watchOfPrefix(Keys.of("second")).setStartRevision(start).build(), response -> {});
+        Watch second = client.watch(
+                Keys.watchOfPrefix(Keys.of("second")).setStartRevision(start).build(), response -> {});
         assertThat(stream.later.take().hasCreateRequest()).isTrue();
         return second;
     }
 
     private static WatchResponse.Builder created(long id) {
-        return WatchResponse.newBuilder().setHeader(at(CREATED_AT)).setCreated(true).setWatchId(id);
+        return WatchResponse.newBuilder()
+                .setHeader(at(CREATED_AT))
+                .setCreated(true)
+                .setWatchId(id);
     }
 
     private void awaitReceived(WatchResponse... expected) {

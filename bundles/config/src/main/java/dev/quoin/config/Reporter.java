@@ -39,7 +39,10 @@ final class Reporter {
         String framework = ManagementFactory.getRuntimeMXBean().getName();
         try {
             String first = nextJson(framework);
-            try (Registration registration = client.registration(key, first).ttl(TTL).onFailure(this::warn).start()) {
+            try (Registration registration = client.registration(key, first)
+                    .ttl(TTL)
+                    .onFailure(this::warn)
+                    .start()) {
                 while (true) {
                     report.changes.acquire();
                     registration.update(nextJson(framework));
@@ -57,7 +60,11 @@ final class Reporter {
     }
 
     private void warn(Status status) {
-        LOG.warn("cannot write {}, so 'quoin config status' does not show this framework: {} {}", key, status.getCode(), status.getDescription());
+        LOG.warn(
+                "cannot write {}, so 'quoin config status' does not show this framework: {} {}",
+                key,
+                status.getCode(),
+                status.getDescription());
     }
 
     /** Deletes the key at once if the cluster answers; otherwise it expires. */

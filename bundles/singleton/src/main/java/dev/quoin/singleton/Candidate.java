@@ -40,7 +40,13 @@ final class Candidate {
      *
      * @param activation begins to lead, and returns what ends that
      */
-    static Leadership start(Client client, String groupsPrefix, String group, String framework, Duration ttl, Function<Ownership, Runnable> activation) {
+    static Leadership start(
+            Client client,
+            String groupsPrefix,
+            String group,
+            String framework,
+            Duration ttl,
+            Function<Ownership, Runnable> activation) {
         Candidate candidate = new Candidate(client, groupsPrefix, group, activation);
         return client.leadership(groupsPrefix + group)
                 .value(framework)
@@ -58,7 +64,9 @@ final class Candidate {
             var unused = candidate.closeAsync().thenRun(stopped::countDown);
         }
         if (!stopped.await(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-            LOG.warn("a singleton's components have not stopped within {} seconds; its lease is left to expire", STOP_SECONDS_MAX);
+            LOG.warn(
+                    "a singleton's components have not stopped within {} seconds; its lease is left to expire",
+                    STOP_SECONDS_MAX);
         }
     }
 
@@ -73,14 +81,19 @@ final class Candidate {
 
     private void lead(Ownership leadership) {
         LOG.info("leading the singleton group {} with token {}", quotedPrefix, leadership.fencingToken());
-        leadership.onLost(reason -> LOG.warn("gave up the singleton group {}: {}", quotedPrefix, reason.getDescription()));
+        leadership.onLost(
+                reason -> LOG.warn("gave up the singleton group {}: {}", quotedPrefix, reason.getDescription()));
         deactivation.set(activation.apply(leadership));
     }
 
     private void warn(Status status) {
         // A key or lease that is gone is no failure to reach the cluster.
         if (status.getCode() != Status.Code.NOT_FOUND) {
-            LOG.warn("cannot reach the singleton group {}, retrying: {} {}", quotedPrefix, status.getCode(), status.getDescription());
+            LOG.warn(
+                    "cannot reach the singleton group {}, retrying: {} {}",
+                    quotedPrefix,
+                    status.getCode(),
+                    status.getDescription());
         }
     }
 }

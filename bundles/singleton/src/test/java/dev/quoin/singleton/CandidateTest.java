@@ -32,7 +32,8 @@ class CandidateTest {
             }
         };
         try (Client client = Client.over(broken)) {
-            Leadership candidate = Candidate.start(client, "groups/", "g", "f", Duration.ofSeconds(10), key -> () -> {});
+            Leadership candidate =
+                    Candidate.start(client, "groups/", "g", "f", Duration.ofSeconds(10), key -> () -> {});
             try {
                 assertThat(calls.await(20, TimeUnit.SECONDS)).isTrue();
             } finally {

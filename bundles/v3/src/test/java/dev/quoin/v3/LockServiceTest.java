@@ -66,7 +66,9 @@ class LockServiceTest {
         Loopback loopback = new Loopback(new LockService(slot));
         try {
             LockRequest request = LockRequest.newBuilder().setLease(2).build();
-            assertThatThrownBy(() -> LockGrpc.newBlockingStub(loopback.channel()).lock(request)).hasMessageContaining("timed out");
+            assertThatThrownBy(
+                            () -> LockGrpc.newBlockingStub(loopback.channel()).lock(request))
+                    .hasMessageContaining("timed out");
             TxnRequest first = removals.take();
             assertThat(first.getCompare(1).getModRevision()).isEqualTo(ScriptedMember.HEADER.getRevision());
             assertThat(removals.take()).isEqualTo(first);

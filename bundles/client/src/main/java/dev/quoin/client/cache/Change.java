@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param merged whether it is the difference between two states, and so may stand for several writes
  */
-public record Change(ByteString key, @Nullable KeyValue previous, @Nullable KeyValue current, long revision, boolean merged) {
+public record Change(
+        ByteString key,
+        @Nullable KeyValue previous,
+        @Nullable KeyValue current,
+        long revision,
+        boolean merged) {
     static long sizeOf(@Nullable KeyValue entry) {
         return entry == null ? 0 : entry.getSerializedSize();
     }

@@ -74,7 +74,9 @@ public final class ChangeDelivery implements RangeCache.Observer {
         if (earlier.previous() == null && change.current() == null) {
             overflow.remove(change.key());
         } else {
-            overflow.put(change.key(), new Change(change.key(), earlier.previous(), change.current(), change.revision(), true));
+            overflow.put(
+                    change.key(),
+                    new Change(change.key(), earlier.previous(), change.current(), change.revision(), true));
         }
         if (!mergeReported) {
             mergeReported = true;

@@ -26,13 +26,15 @@ public final class Entries {
             if (keyCount > keys || byteCount > bytes) {
                 String size = bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " bytes";
                 throw Status.RESOURCE_EXHAUSTED
-                        .withDescription("the prefix " + KeyRange.quoted(range.start()) + " has more than " + keys + " keys or " + size + "; " + advice)
+                        .withDescription("the prefix " + KeyRange.quoted(range.start()) + " has more than " + keys
+                                + " keys or " + size + "; " + advice)
                         .asRuntimeException();
             }
         }
     }
 
-    static final Comparator<KeyValue> KEY_ORDER = Comparator.comparing(KeyValue::getKey, ByteString.unsignedLexicographicalComparator());
+    static final Comparator<KeyValue> KEY_ORDER =
+            Comparator.comparing(KeyValue::getKey, ByteString.unsignedLexicographicalComparator());
 
     final KeyRange range;
     final Limit limit;

@@ -27,7 +27,8 @@ public final class LeaderObserver implements RangeCache.Observer {
     private final RangeCache cache;
     private final CompletableFuture<Void> done;
     private final AtomicLong backlog = new AtomicLong();
-    private final TreeSet<KeyValue> candidates = new TreeSet<>(Comparator.comparingLong(KeyValue::getCreateRevision).thenComparing(Entries.KEY_ORDER));
+    private final TreeSet<KeyValue> candidates =
+            new TreeSet<>(Comparator.comparingLong(KeyValue::getCreateRevision).thenComparing(Entries.KEY_ORDER));
     private Optional<KeyValue> reported = Optional.empty();
     private boolean loaded;
 
@@ -63,7 +64,9 @@ public final class LeaderObserver implements RangeCache.Observer {
     private void report(Optional<KeyValue> leader) {
         long bytes = OVERHEAD_BYTES + Change.sizeOf(leader.orElse(null));
         if (backlog.addAndGet(bytes) > BACKLOG_BYTES_MAX) {
-            failed(Status.RESOURCE_EXHAUSTED.withDescription("the election's listener is more than 64 MiB behind"), false);
+            failed(
+                    Status.RESOURCE_EXHAUSTED.withDescription("the election's listener is more than 64 MiB behind"),
+                    false);
             return;
         }
         serial.execute(() -> {

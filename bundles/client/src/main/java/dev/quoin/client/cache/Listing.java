@@ -34,7 +34,12 @@ final class Listing {
     }
 
     RangeRequest nextRequest() {
-        return known.range.read().setKey(nextKey).setRevision(revision).setLimit(pageKeys).build();
+        return known.range
+                .read()
+                .setKey(nextKey)
+                .setRevision(revision)
+                .setLimit(pageKeys)
+                .build();
     }
 
     /** Returns false if a page cannot be smaller. */
@@ -61,7 +66,8 @@ final class Listing {
             return true;
         }
         nextKey = KeyRange.after(page.getKvs(page.getKvsCount() - 1).getKey());
-        pageKeys = Math.max(1, Math.min(pageKeysMax, (long) PAGE_BYTES * page.getKvsCount() / page.getSerializedSize()));
+        pageKeys =
+                Math.max(1, Math.min(pageKeysMax, (long) PAGE_BYTES * page.getKvsCount() / page.getSerializedSize()));
         pageKeysMax = Math.min(PAGE_KEYS_MAX, 2 * pageKeysMax);
         return false;
     }

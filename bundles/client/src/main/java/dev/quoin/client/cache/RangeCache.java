@@ -119,38 +119,50 @@ public final class RangeCache extends Reconciler implements Watcher.Sink {
     }
 
     private CompletableFuture<RangeResponse> read(RangeRequest request) {
-        return store.call(KVGrpc.getRangeMethod(), request, Calls.withTimeout(READ_TIMEOUT).withMaxInboundMessageSize(Listing.PAGE_BYTES_MAX));
+        return store.call(
+                KVGrpc.getRangeMethod(),
+                request,
+                Calls.withTimeout(READ_TIMEOUT).withMaxInboundMessageSize(Listing.PAGE_BYTES_MAX));
     }
 
     private void readPage() {
-        await(read(listing.nextRequest()), page -> {
-            try {
-                if (listing.add(page)) {
-                    follow();
-                }
-            } catch (StatusRuntimeException tooLarge) {
-                failed(tooLarge.getStatus());
-            }
-        }, failure -> {
-            Status.Code code = failure.getCode();
-            if (code == Status.Code.OUT_OF_RANGE) {
-                // The revision has been compacted, or a restored store has not reached it.
-                listing = new Listing(entries, 0);
-                backOff(failure);
-            } else if (code == Status.Code.DEADLINE_EXCEEDED && listing.shrinkPages()) {
-                observer.failed(failure, true);
-            } else if (code == Status.Code.RESOURCE_EXHAUSTED && listing.shrinkPages()) {
-                backOff(failure);
-            } else {
-                failed(failure);
-            }
-        });
+        await(
+                read(listing.nextRequest()),
+                page -> {
+                    try {
+                        if (listing.add(page)) {
+                            follow();
+                        }
+                    } catch (StatusRuntimeException tooLarge) {
+                        failed(tooLarge.getStatus());
+                    }
+                },
+                failure -> {
+                    Status.Code code = failure.getCode();
+                    if (code == Status.Code.OUT_OF_RANGE) {
+                        // The revision has been compacted, or a restored store has not reached it.
+                        listing = new Listing(entries, 0);
+                        backOff(failure);
+                    } else if (code == Status.Code.DEADLINE_EXCEEDED && listing.shrinkPages()) {
+                        observer.failed(failure, true);
+                    } else if (code == Status.Code.RESOURCE_EXHAUSTED && listing.shrinkPages()) {
+                        backOff(failure);
+                    } else {
+                        failed(failure);
+                    }
+                });
     }
 
     private void follow() {
         List<Change> changes = entries.replace(listing);
         // One revision early, because etcd before 3.5.16 drops a deletion at the compacted revision without saying so.
-        watcher = store.watchOnce(entries.range.watch().setStartRevision(listing.revision).setFragment(true).build(), this);
+        watcher = store.watchOnce(
+                entries.range
+                        .watch()
+                        .setStartRevision(listing.revision)
+                        .setFragment(true)
+                        .build(),
+                this);
         nextCheck.schedule(store.connection.settings.checkInterval.toNanos());
         observer.changed(changes, true);
     }
@@ -181,19 +193,23 @@ public final class RangeCache extends Reconciler implements Watcher.Sink {
     /** A watch stays open and silent on a member that is cut off, and on a proxy whose cluster was restored. */
     private void check(Watcher checked) {
         long known = entries.revision();
-        await(read(KeyRange.revisionProbe(entries.range.start())), response -> {
-            nextCheck.schedule(store.connection.settings.checkInterval.toNanos());
-            resetBackoff();
-            if (checked.equals(watcher) && response.getHeader().getRevision() < known) {
-                failed(RevisionCheck.wentBackwards(known, response.getHeader().getRevision()));
-            }
-        }, failure -> {
-            nextCheck.schedule(store.connection.settings.checkInterval.toNanos());
-            // A rate limit says nothing about the watch.
-            if (checked.equals(watcher) && failure.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
-                failed(failure);
-            }
-        });
+        await(
+                read(KeyRange.revisionProbe(entries.range.start())),
+                response -> {
+                    nextCheck.schedule(store.connection.settings.checkInterval.toNanos());
+                    resetBackoff();
+                    if (checked.equals(watcher) && response.getHeader().getRevision() < known) {
+                        failed(RevisionCheck.wentBackwards(
+                                known, response.getHeader().getRevision()));
+                    }
+                },
+                failure -> {
+                    nextCheck.schedule(store.connection.settings.checkInterval.toNanos());
+                    // A rate limit says nothing about the watch.
+                    if (checked.equals(watcher) && failure.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                        failed(failure);
+                    }
+                });
     }
 
     private void scheduleComparison() {
@@ -214,14 +230,19 @@ public final class RangeCache extends Reconciler implements Watcher.Sink {
                 .setResult(Compare.CompareResult.LESS)
                 .build();
         TxnRequest txn = Txns.when(noneNewer, Txns.read(entries.range.read().setCountOnly(true)));
-        await(store.callIdempotent(KVGrpc.getTxnMethod(), txn), response -> {
-            if (compared.equals(watcher) && known == entries.revision() && response.getSucceeded()
-                    && response.getResponses(0).getResponseRange().getCount() == entries.size()) {
-                entries.advance(response.getHeader().getRevision());
-                waiters.complete(entries.revision());
-            }
-            scheduleComparison();
-        }, failure -> scheduleComparison());
+        await(
+                store.callIdempotent(KVGrpc.getTxnMethod(), txn),
+                response -> {
+                    if (compared.equals(watcher)
+                            && known == entries.revision()
+                            && response.getSucceeded()
+                            && response.getResponses(0).getResponseRange().getCount() == entries.size()) {
+                        entries.advance(response.getHeader().getRevision());
+                        waiters.complete(entries.revision());
+                    }
+                    scheduleComparison();
+                },
+                failure -> scheduleComparison());
     }
 
     @Override

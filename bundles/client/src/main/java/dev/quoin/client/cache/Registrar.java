@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Registrar extends Reconciler implements RangeCache.Observer {
     private static final Duration REVOKE_TIMEOUT = Duration.ofSeconds(1);
-    private static final Status CLOSED = Status.CANCELLED.withDescription("the registration is closed, or its key was removed");
+    private static final Status CLOSED =
+            Status.CANCELLED.withDescription("the registration is closed, or its key was removed");
 
     private final Leases leases;
     private final Duration ttl;
@@ -142,7 +143,10 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             KeyValue found = stored.get(key);
             if (entry == null && found != null && isOwn(found.getLease())) {
                 TxnRequest txn = Txns.when(Txns.modifiedAt(key, found.getModRevision()), Txns.delete(key));
-                await(store.callIdempotent(KVGrpc.getTxnMethod(), txn), response -> resetBackoff(), failure -> retry(key, failure));
+                await(
+                        store.callIdempotent(KVGrpc.getTxnMethod(), txn),
+                        response -> resetBackoff(),
+                        failure -> retry(key, failure));
                 return;
             } else if (entry != null && needsWrite(key, entry, found)) {
                 write(key, entry);
@@ -160,7 +164,9 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             return true;
         } else if (entry.awaitsEvent && stored.revision() < entry.written) {
             return false;
-        } else if (found != null && found.getLease() == lease.id() && found.getValue().equals(entry.value)) {
+        } else if (found != null
+                && found.getLease() == lease.id()
+                && found.getValue().equals(entry.value)) {
             entry.written = found.getModRevision();
             confirm(entry);
             return false;
@@ -168,8 +174,9 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
         entry.present = false;
         if (found != null && found.getLease() != 0 && !isOwn(found.getLease())) {
             // Two registrations that took a key back from each other would never stop writing.
-            failures.report(Status.ALREADY_EXISTS.withDescription("another lease has taken over the key " + KeyRange.quoted(key)
-                    + "; it is registered again when that lease ends. Give each instance its own key"));
+            failures.report(
+                    Status.ALREADY_EXISTS.withDescription("another lease has taken over the key " + KeyRange.quoted(key)
+                            + "; it is registered again when that lease ends. Give each instance its own key"));
             return false;
         }
         return true;
@@ -178,30 +185,40 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
     private void write(ByteString key, Wanted entry) {
         RenewedLease used = lease;
         if (used == null) {
-            await(leases.grant(ttl), granted -> {
-                lease = granted;
-                dirty.add(key);
-                var unused = granted.onEnd(() -> onLeaseEnd(granted));
-            }, failure -> retry(key, failure));
+            await(
+                    leases.grant(ttl),
+                    granted -> {
+                        lease = granted;
+                        dirty.add(key);
+                        var unused = granted.onEnd(() -> onLeaseEnd(granted));
+                    },
+                    failure -> retry(key, failure));
             return;
         }
         ByteString value = entry.value;
-        PutRequest put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(used.id()).build();
-        await(store.callIdempotent(KVGrpc.getPutMethod(), put), response -> {
-            resetBackoff();
-            if (used.equals(lease) && value.equals(entry.value)) {
-                entry.written = response.getHeader().getRevision();
-                entry.awaitsEvent = true;
-                confirm(entry);
-            }
-        }, failure -> {
-            if (failure.getCode() == Status.Code.NOT_FOUND) {
-                used.close();
-                backOff(failure);
-            } else {
-                retry(key, failure);
-            }
-        });
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(value)
+                .setLease(used.id())
+                .build();
+        await(
+                store.callIdempotent(KVGrpc.getPutMethod(), put),
+                response -> {
+                    resetBackoff();
+                    if (used.equals(lease) && value.equals(entry.value)) {
+                        entry.written = response.getHeader().getRevision();
+                        entry.awaitsEvent = true;
+                        confirm(entry);
+                    }
+                },
+                failure -> {
+                    if (failure.getCode() == Status.Code.NOT_FOUND) {
+                        used.close();
+                        backOff(failure);
+                    } else {
+                        retry(key, failure);
+                    }
+                });
     }
 
     private void onLeaseEnd(RenewedLease ended) {
@@ -209,7 +226,8 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             // It is not revoked: if the server still has it, the keys move to the next lease without an interruption.
             formerLease = ended.id();
             lease = null;
-            failures.report(Status.NOT_FOUND.withDescription("the lease has expired or was revoked; the keys get a new one"));
+            failures.report(
+                    Status.NOT_FOUND.withDescription("the lease has expired or was revoked; the keys get a new one"));
             wanted.forEach(this::writeAgain);
         }
     }

@@ -8,7 +8,8 @@ import java.util.concurrent.Executor;
 
 /** The callers that wait for a cache to reach a revision. */
 final class RevisionWaiters {
-    private final PriorityQueue<Waiter> waiting = new PriorityQueue<>(Comparator.comparingLong(waiter -> waiter.revision));
+    private final PriorityQueue<Waiter> waiting =
+            new PriorityQueue<>(Comparator.comparingLong(waiter -> waiter.revision));
 
     /** Returns whether no other caller waits for this revision or an earlier one. */
     boolean add(Waiter waiter) {

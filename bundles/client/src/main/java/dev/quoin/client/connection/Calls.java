@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Bridges gRPC calls and futures. */
 public final class Calls {
-    public static final Metadata.Key<String> REQUIRE_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> REQUIRE_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The call may be sent again. A bidirectional stream ends with {@code UNAVAILABLE} instead, and its owner opens another. */
     public static final CallOptions.Key<Boolean> IDEMPOTENT = CallOptions.Key.createWithDefault("idempotent", false);
 
     /** How many copies of the request were sent before this one. Each goes to the next endpoint. */
-    public static final CallOptions.Key<Integer> EARLIER_COPIES = CallOptions.Key.createWithDefault("earlier-copies", 0);
+    public static final CallOptions.Key<Integer> EARLIER_COPIES =
+            CallOptions.Key.createWithDefault("earlier-copies", 0);
 
     public static final Status CLIENT_CLOSED = Status.CANCELLED.withDescription("the client is closed");
 
@@ -38,7 +40,8 @@ public final class Calls {
     }
 
     /** A call that does not inherit the cancellation of a server call that the current thread is handling. */
-    public static <Q, R> ClientCall<Q, R> detached(Channel channel, MethodDescriptor<Q, R> method, CallOptions options) {
+    public static <Q, R> ClientCall<Q, R> detached(
+            Channel channel, MethodDescriptor<Q, R> method, CallOptions options) {
         Context previous = Context.ROOT.attach();
         try {
             return channel.newCall(method, options);
@@ -88,7 +91,9 @@ public final class Calls {
     public static Status refusedLocally(Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
         return status.getCode() == Status.Code.UNKNOWN
-                ? Status.FAILED_PRECONDITION.withDescription("an interceptor has thrown " + thrown).withCause(thrown)
+                ? Status.FAILED_PRECONDITION
+                        .withDescription("an interceptor has thrown " + thrown)
+                        .withCause(thrown)
                 : status;
     }
 
@@ -121,13 +126,15 @@ public final class Calls {
 
     /** Has the executor complete one future with the outcome of another. */
     public static <T> void forward(CompletableFuture<T> source, CompletableFuture<T> target, Executor executor) {
-        onDone(source, (value, failure) -> executor.execute(() -> {
-            if (failure == null) {
-                target.complete(value);
-            } else {
-                target.completeExceptionally(failure);
-            }
-        }));
+        onDone(
+                source,
+                (value, failure) -> executor.execute(() -> {
+                    if (failure == null) {
+                        target.complete(value);
+                    } else {
+                        target.completeExceptionally(failure);
+                    }
+                }));
     }
 
     /** Runs an action with the result or with the failure; the other is null. */

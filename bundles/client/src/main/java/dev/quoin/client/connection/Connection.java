@@ -58,7 +58,9 @@ public final class Connection {
 
     public Connection forEndpoint(String endpoint) {
         Channel known = endpoints.channel(endpoint);
-        return known == null ? dial(settings, List.of(endpoint)) : new Connection(settings, transport, Map.of(endpoint, known), false);
+        return known == null
+                ? dial(settings, List.of(endpoint))
+                : new Connection(settings, transport, Map.of(endpoint, known), false);
     }
 
     public synchronized void setEndpoints(List<String> urls) {
@@ -77,7 +79,8 @@ public final class Connection {
     }
 
     /** Makes one of the client's own calls. It never throws, and its future completes on the event loop. */
-    public <Q, R> CompletableFuture<R> callOnLoop(Channel through, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
+    public <Q, R> CompletableFuture<R> callOnLoop(
+            Channel through, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         CompletableFuture<R> result = new CompletableFuture<>();
         CompletableFuture<R> call;
         try {

@@ -155,7 +155,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         Context previous = context.attach();
         ClientCall<Q, R> call;
         try {
-            call = endpoint.channel.newCall(method, channel.transport.withCallbacks(options).withStreamTracerFactory(tracer));
+            call = endpoint.channel.newCall(
+                    method, channel.transport.withCallbacks(options).withStreamTracerFactory(tracer));
         } finally {
             context.detach(previous);
         }

@@ -141,11 +141,13 @@ public final class Transport implements AutoCloseable {
     /** Runs a task on the event loop after a delay, unless the result is cancelled on the event loop first. */
     public Future<?> scheduleOnLoop(Runnable task, long nanos) {
         CompletableFuture<Boolean> due = new CompletableFuture<>();
-        Future<?> timeout = schedule(() -> loop.execute(() -> {
-            if (due.complete(true)) {
-                task.run();
-            }
-        }), nanos);
+        Future<?> timeout = schedule(
+                () -> loop.execute(() -> {
+                    if (due.complete(true)) {
+                        task.run();
+                    }
+                }),
+                nanos);
         Calls.onDone(due, (ran, cancelled) -> timeout.cancel(false));
         return due;
     }

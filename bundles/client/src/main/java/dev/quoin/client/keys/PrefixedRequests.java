@@ -37,14 +37,19 @@ final class PrefixedRequests {
         } else if (request instanceof TxnRequest txn) {
             return txn(txn);
         } else if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
-            return watch.toBuilder().setCreateRequest(watch(watch.getCreateRequest())).build();
+            return watch.toBuilder()
+                    .setCreateRequest(watch(watch.getCreateRequest()))
+                    .build();
         }
         return rewriteConcurrency(request);
     }
 
     WatchCreateRequest watch(WatchCreateRequest create) {
         ByteString key = create.getKey().isEmpty() ? KeyRange.UNBOUNDED : create.getKey();
-        return create.toBuilder().setKey(key(key)).setRangeEnd(end(key, create.getRangeEnd())).build();
+        return create.toBuilder()
+                .setKey(key(key))
+                .setRangeEnd(end(key, create.getRangeEnd()))
+                .build();
     }
 
     private Object rewriteConcurrency(Object request) {

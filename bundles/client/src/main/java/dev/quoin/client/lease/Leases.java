@@ -45,7 +45,9 @@ public final class Leases {
      */
     public <T> CompletableFuture<T> grant(Duration ttl, Executor executor, Function<RenewedLease, T> wrapper) {
         long sent = System.nanoTime();
-        LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttl.plusMillis(999).toSeconds()).build();
+        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
+                .setTTL(ttl.plusMillis(999).toSeconds())
+                .build();
         // A lease that is granted twice, or whose response is lost, has no keys and expires.
         CompletableFuture<LeaseGrantResponse> call = store.callIdempotent(LeaseGrpc.getLeaseGrantMethod(), request);
         Promise<T> result = new Promise<>(() -> call.cancel(false));

@@ -38,7 +38,8 @@ final class RenewalStreams {
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Renewals share a stream only if these are equal. */
-    private record Options(Duration timeout, int earlierCopies, @Nullable Executor executor) {}
+    private record Options(
+            Duration timeout, int earlierCopies, @Nullable Executor executor) {}
 
     private record Renewal(long leaseId, CompletableFuture<LeaseKeepAliveResponse> result) {}
 
@@ -59,7 +60,8 @@ final class RenewalStreams {
      * @param earlierCopies how often this renewal has been sent before; each copy goes to the next endpoint
      * @param executor completes the future, or null for the executor of the application's calls
      */
-    CompletableFuture<LeaseKeepAliveResponse> renew(long leaseId, Duration timeout, int earlierCopies, @Nullable Executor executor) {
+    CompletableFuture<LeaseKeepAliveResponse> renew(
+            long leaseId, Duration timeout, int earlierCopies, @Nullable Executor executor) {
         Renewal renewal = new Renewal(leaseId, new CompletableFuture<>());
         Options options = new Options(timeout, earlierCopies, executor);
         int size = Math.min(RENEWALS_PER_STREAM_MAX, 1 + unanswered.getAndIncrement() / UNANSWERED_STEP);
@@ -98,7 +100,8 @@ final class RenewalStreams {
         try {
             openStream(options, batch);
         } catch (Throwable e) {
-            batch.forEach(renewal -> renewal.result().completeExceptionally(Calls.refusedLocally(e).asRuntimeException()));
+            batch.forEach(renewal -> renewal.result()
+                    .completeExceptionally(Calls.refusedLocally(e).asRuntimeException()));
         }
     }
 
@@ -107,7 +110,8 @@ final class RenewalStreams {
                 channel,
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 Calls.withTimeout(options.timeout())
-                        .withExecutor(options.executor()).withOption(Calls.IDEMPOTENT, true)
+                        .withExecutor(options.executor())
+                        .withOption(Calls.IDEMPOTENT, true)
                         .withOption(Calls.EARLIER_COPIES, options.earlierCopies()));
         call.start(new Responses(options, batch), new Metadata());
         call.request(batch.size() + 1);

@@ -28,17 +28,20 @@ final class Revocation extends Reconciler {
 
     @Override
     protected void step() {
-        await(store.callIdempotent(LeaseGrpc.getLeaseRevokeMethod(), request), response -> {
-            firstOutcome.complete(response);
-            finish();
-        }, failure -> {
-            firstOutcome.completeExceptionally(failure.asRuntimeException());
-            if (repeats && isTemporary(failure)) {
-                backOff(failure);
-            } else {
-                finish();
-            }
-        });
+        await(
+                store.callIdempotent(LeaseGrpc.getLeaseRevokeMethod(), request),
+                response -> {
+                    firstOutcome.complete(response);
+                    finish();
+                },
+                failure -> {
+                    firstOutcome.completeExceptionally(failure.asRuntimeException());
+                    if (repeats && isTemporary(failure)) {
+                        backOff(failure);
+                    } else {
+                        finish();
+                    }
+                });
     }
 
     @Override

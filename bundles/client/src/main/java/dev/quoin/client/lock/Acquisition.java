@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Acquisition extends Reconciler implements Claim {
     /** A lock or election, and how a participant enters it. */
-    public record Target(Store store, Leases leases, Contenders contenders, QueueKeys keys, Duration ttl, ByteString value) {
+    public record Target(
+            Store store, Leases leases, Contenders contenders, QueueKeys keys, Duration ttl, ByteString value) {
         /** Starts an acquisition, and returns what withdraws the claim, also after it was granted. Any thread may call both. */
         public Runnable acquire(Claim claim) {
             Acquisition acquisition = new Acquisition(this, claim);
@@ -40,11 +41,14 @@ public final class Acquisition extends Reconciler implements Claim {
     @Override
     protected void step() {
         if (lease == null) {
-            await(target.leases().grant(target.ttl()), granted -> {
-                lease = granted;
-                leaveQueue = target.contenders().enqueue(store, target.keys(), granted, target.value(), this);
-                claim.leased(granted);
-            }, failure -> retryIf(isTemporary(failure), failure));
+            await(
+                    target.leases().grant(target.ttl()),
+                    granted -> {
+                        lease = granted;
+                        leaveQueue = target.contenders().enqueue(store, target.keys(), granted, target.value(), this);
+                        claim.leased(granted);
+                    },
+                    failure -> retryIf(isTemporary(failure), failure));
         }
     }
 

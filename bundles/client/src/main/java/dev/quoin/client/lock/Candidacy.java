@@ -61,7 +61,9 @@ public final class Candidacy extends Reconciler implements Claim {
 
     /** Returns the hold of the current term. Any thread may call this and the next three methods. */
     public Optional<Hold> hold() {
-        return Optional.ofNullable(term).map(current -> current.hold).filter(hold -> hold.isHeld() && hold.lease.remainingNanos() > marginNanos);
+        return Optional.ofNullable(term)
+                .map(current -> current.hold)
+                .filter(hold -> hold.isHeld() && hold.lease.remainingNanos() > marginNanos);
     }
 
     public void resign() {

@@ -30,7 +30,8 @@ public final class ClaimFuture<T> {
      * @param executor completes the future; it is called on the event loop
      * @param waits whether to wait for another holder; otherwise the future is cancelled if there is one
      */
-    public static <T> CompletableFuture<T> start(Function<Claim, Runnable> queue, Executor executor, Function<Hold, T> wrapper, boolean waits) {
+    public static <T> CompletableFuture<T> start(
+            Function<Claim, Runnable> queue, Executor executor, Function<Hold, T> wrapper, boolean waits) {
         ClaimFuture<T> future = new ClaimFuture<>(queue, executor, wrapper, waits);
         future.ask();
         return future.result;

@@ -36,7 +36,8 @@ final class Contender extends Reconciler {
     static final Status EXPIRED = Status.ABORTED.withDescription("mutex: session is expired");
 
     private static final Status DELETED = Status.NOT_FOUND.withDescription("the owner's key has been deleted");
-    private static final Status OVERTAKEN = Status.ABORTED.withDescription("an earlier owner's key has returned, as it does after a restore");
+    private static final Status OVERTAKEN =
+            Status.ABORTED.withDescription("an earlier owner's key has returned, as it does after a restore");
 
     /** A lock that is released within this time needs no watcher. */
     private static final long OWN_WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -157,30 +158,38 @@ final class Contender extends Reconciler {
         unwritten = null;
         mustRead = false;
         List<RequestOp> look = keys.look(key, 0);
-        TxnRequest txn = Txns.when(Txns.modifiedAt(key, entry.getModRevision()), Txns.put(key, value, lease.id())).toBuilder()
-                .addAllSuccess(look)
-                .addAllFailure(look)
-                .build();
-        await(store.call(KVGrpc.getTxnMethod(), txn, store.options()), response -> {
-            if (!response.getSucceeded() && unwritten == null) {
-                unwritten = value;
-            }
-            observe(response);
-        }, failure -> {
-            // Even a refused put may have been applied, as etcd does with the one that exceeds its quota.
-            mustRead = true;
-            putMayArriveLate |= RetryPolicy.isOutcomeUnknown(failure);
-            unwritten = unwritten == null ? value : unwritten;
-            var unused = retry(failure);
-        });
+        TxnRequest txn =
+                Txns.when(Txns.modifiedAt(key, entry.getModRevision()), Txns.put(key, value, lease.id())).toBuilder()
+                        .addAllSuccess(look)
+                        .addAllFailure(look)
+                        .build();
+        await(
+                store.call(KVGrpc.getTxnMethod(), txn, store.options()),
+                response -> {
+                    if (!response.getSucceeded() && unwritten == null) {
+                        unwritten = value;
+                    }
+                    observe(response);
+                },
+                failure -> {
+                    // Even a refused put may have been applied, as etcd does with the one that exceeds its quota.
+                    mustRead = true;
+                    putMayArriveLate |= RetryPolicy.isOutcomeUnknown(failure);
+                    unwritten = unwritten == null ? value : unwritten;
+                    var unused = retry(failure);
+                });
     }
 
     private void read() {
         mustRead = false;
-        TxnRequest txn = TxnRequest.newBuilder().addAllSuccess(keys.look(key, entry.getCreateRevision())).build();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addAllSuccess(keys.look(key, entry.getCreateRevision()))
+                .build();
         await(store.callIdempotent(KVGrpc.getTxnMethod(), txn), this::observe, failure -> {
             boolean temporary = retry(failure);
-            mustRead = temporary || hold != null || (putMayArriveLate && !lease.done().isDone());
+            mustRead = temporary
+                    || hold != null
+                    || (putMayArriveLate && !lease.done().isDone());
         });
     }
 
@@ -206,7 +215,8 @@ final class Contender extends Reconciler {
         } else {
             endHold(OVERTAKEN);
             ownWatch.follow(key, OWN_WATCH_NANOS);
-            predecessorWatch.follow(newest.getKvs(newest.getKvs(1).getKey().equals(key) ? 0 : 1).getKey(), 0);
+            predecessorWatch.follow(
+                    newest.getKvs(newest.getKvs(1).getKey().equals(key) ? 0 : 1).getKey(), 0);
             List.copyOf(waiting).forEach(Claim::queued);
         }
     }
@@ -218,7 +228,13 @@ final class Contender extends Reconciler {
             failWaiting(EXPIRED);
             return;
         }
-        Hold current = hold != null ? hold : new Hold(store, lease, entry, deletion -> contenders.of(store, keys, lease).delete(deletion));
+        Hold current = hold != null
+                ? hold
+                : new Hold(
+                        store,
+                        lease,
+                        entry,
+                        deletion -> contenders.of(store, keys, lease).delete(deletion));
         hold = current;
         for (Claim claim : List.copyOf(waiting)) {
             waiting.remove(claim);
@@ -230,16 +246,19 @@ final class Contender extends Reconciler {
 
     private void send(Deletion deletion) {
         TxnRequest txn = Txns.when(Txns.createdAt(key, deletion.createRevision()), Txns.delete(key));
-        await(store.callIdempotent(KVGrpc.getTxnMethod(), txn), response -> {
-            resetBackoff();
-            forget(deletion);
-            deletion.firstOutcome().complete(response.getSucceeded());
-        }, failure -> {
-            deletions.forEach(each -> each.firstOutcome().completeExceptionally(failure.asRuntimeException()));
-            if (!retry(failure) && lease.done().isDone()) {
-                forget(deletion);
-            }
-        });
+        await(
+                store.callIdempotent(KVGrpc.getTxnMethod(), txn),
+                response -> {
+                    resetBackoff();
+                    forget(deletion);
+                    deletion.firstOutcome().complete(response.getSucceeded());
+                },
+                failure -> {
+                    deletions.forEach(each -> each.firstOutcome().completeExceptionally(failure.asRuntimeException()));
+                    if (!retry(failure) && lease.done().isDone()) {
+                        forget(deletion);
+                    }
+                });
     }
 
     private void forget(Deletion deletion) {
@@ -277,9 +296,11 @@ final class Contender extends Reconciler {
     }
 
     private void onLeaseEnd() {
-        stopHolding(lease.done().handle((closed, lost) -> lost == null
-                ? Status.CANCELLED.withDescription("the owner's lease has been closed or revoked")
-                : Status.fromThrowable(lost)).join());
+        stopHolding(lease.done()
+                .handle((closed, lost) -> lost == null
+                        ? Status.CANCELLED.withDescription("the owner's lease has been closed or revoked")
+                        : Status.fromThrowable(lost))
+                .join());
     }
 
     @Override

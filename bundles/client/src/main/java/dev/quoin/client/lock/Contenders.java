@@ -27,7 +27,8 @@ public final class Contenders {
     }
 
     Contender of(Store store, QueueKeys keys, RenewedLease lease) {
-        List<Contender> siblings = byKey.computeIfAbsent(store.prefix.concat(keys.keyOf(lease)), key -> new ArrayList<>(1));
+        List<Contender> siblings =
+                byKey.computeIfAbsent(store.prefix.concat(keys.keyOf(lease)), key -> new ArrayList<>(1));
         for (Contender sibling : siblings) {
             if (sibling.serves(store, lease)) {
                 return sibling;

@@ -29,10 +29,16 @@ public record QueueKeys(ByteString prefix) {
     List<RequestOp> look(ByteString key, long createRevision) {
         return List.of(
                 Txns.read(KeyRange.ofKey(key).read()),
-                Txns.read(byCreation(RangeRequest.SortOrder.DESCEND).setMaxCreateRevision(createRevision).setKeysOnly(true).setLimit(2)));
+                Txns.read(byCreation(RangeRequest.SortOrder.DESCEND)
+                        .setMaxCreateRevision(createRevision)
+                        .setKeysOnly(true)
+                        .setLimit(2)));
     }
 
     private RangeRequest.Builder byCreation(RangeRequest.SortOrder order) {
-        return KeyRange.ofPrefix(prefix).read().setSortTarget(RangeRequest.SortTarget.CREATE).setSortOrder(order);
+        return KeyRange.ofPrefix(prefix)
+                .read()
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(order);
     }
 }

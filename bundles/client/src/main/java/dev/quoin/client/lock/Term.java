@@ -48,7 +48,8 @@ final class Term {
     }
 
     /** Interrupts {@code onGained} and calls {@code onLost}. It returns when both have. */
-    @SuppressWarnings("Interruption") // The thread is the client's own, and is in the callback while the field names it.
+    @SuppressWarnings(
+            "Interruption") // The thread is the client's own, and is in the callback while the field names it.
     void end(Duration patience) {
         synchronized (this) {
             ended = true;
@@ -62,7 +63,8 @@ final class Term {
         }
         Calls.awaitQuietly(gainedReturned, patience);
         if (!gainedReturned.isDone()) {
-            // onGained may be waiting for what onLost does. It may also be starting something that onLost must stop afterwards.
+            // onGained may be waiting for what onLost does. It may also be starting something that onLost must stop
+            // afterwards.
             callLost();
             gainedReturned.join();
         }

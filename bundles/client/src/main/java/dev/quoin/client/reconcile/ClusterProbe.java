@@ -39,7 +39,8 @@ public final class ClusterProbe extends Reconciler {
         RangeRequest probe = KeyRange.revisionProbe(ByteString.copyFromUtf8("health"));
         await(store.call(KVGrpc.getRangeMethod(), probe, options), response -> answered(), failure -> {
             // The user needs no permission for that key, and may be at a rate limit.
-            if (failure.getCode() == Status.Code.PERMISSION_DENIED || failure.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+            if (failure.getCode() == Status.Code.PERMISSION_DENIED
+                    || failure.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
                 answered();
             } else {
                 backOff(failure);

@@ -19,18 +19,22 @@ public final class Failures {
      * @param subject names the recipe in the log, which gets the failures if there is no listener
      */
     public Failures(Transport transport, String subject, @Nullable Consumer<Status> listener) {
-        this.listener = new Notifier<>(transport::runBlocking, listener == null ? failure -> log(subject, failure) : listener);
+        this.listener =
+                new Notifier<>(transport::runBlocking, listener == null ? failure -> log(subject, failure) : listener);
     }
 
     private static void log(String subject, Status failure) {
-        System.getLogger("dev.quoin.client").log(
-                System.Logger.Level.WARNING,
-                subject + " continues after a failure: " + failure.getCode() + ": " + failure.getDescription(),
-                RetryPolicy.blamesEndpoint(failure) ? null : failure.getCause());
+        System.getLogger("dev.quoin.client")
+                .log(
+                        System.Logger.Level.WARNING,
+                        subject + " continues after a failure: " + failure.getCode() + ": " + failure.getDescription(),
+                        RetryPolicy.blamesEndpoint(failure) ? null : failure.getCause());
     }
 
     public static Status thrownBy(String callback, Throwable thrown) {
-        return Status.UNKNOWN.withDescription(callback + " has thrown " + thrown.getClass().getName()).withCause(thrown);
+        return Status.UNKNOWN
+                .withDescription(callback + " has thrown " + thrown.getClass().getName())
+                .withCause(thrown);
     }
 
     /** Reports a failure, unless it has the code of the last one and the recipe has not recovered since. */

@@ -64,7 +64,8 @@ final class Reconcilers {
     }
 
     private void onLoop(Consumer<Reconciler> action) {
-        Calls.awaitQuietly(CompletableFuture.runAsync(() -> snapshot().forEach(action), transport.loop), Duration.ofSeconds(1));
+        Calls.awaitQuietly(
+                CompletableFuture.runAsync(() -> snapshot().forEach(action), transport.loop), Duration.ofSeconds(1));
     }
 
     private synchronized List<Reconciler> snapshot() {
@@ -76,7 +77,10 @@ final class Reconcilers {
         try {
             while (true) {
                 long waited = System.nanoTime() - began;
-                OptionalLong left = running.stream().mapToLong(each -> each.closeTimeout().toNanos() - waited).filter(nanos -> nanos > 0).findAny();
+                OptionalLong left = running.stream()
+                        .mapToLong(each -> each.closeTimeout().toNanos() - waited)
+                        .filter(nanos -> nanos > 0)
+                        .findAny();
                 if (left.isEmpty()) {
                     return;
                 }

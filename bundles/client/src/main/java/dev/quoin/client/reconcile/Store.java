@@ -68,7 +68,12 @@ public final class Store {
             return this;
         }
         Channel prefixed = ClientInterceptors.intercept(channel, new Namespace(added));
-        return new Store(this, prefixed, prefix.concat(added), streams, watchNamespace.prefix().concat(added));
+        return new Store(
+                this,
+                prefixed,
+                prefix.concat(added),
+                streams,
+                watchNamespace.prefix().concat(added));
     }
 
     /** Whether both views have the same interceptors and namespace. */

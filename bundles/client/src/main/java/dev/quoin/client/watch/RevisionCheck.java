@@ -68,7 +68,8 @@ public final class RevisionCheck {
         if (reading) {
             return;
         }
-        // A linearizable read is at least as new as what was seen before it was sent, but not as what arrives meanwhile.
+        // A linearizable read is at least as new as what was seen before it was sent, but not as what arrives
+        // meanwhile.
         List<Watcher> checked = watchers.stream().filter(Watcher::wasCreated).toList();
         long[] passed = checked.stream().mapToLong(Watcher::passedRevision).toArray();
         if (checked.isEmpty()) {
@@ -79,22 +80,25 @@ public final class RevisionCheck {
         boolean wasUrgent = urgent;
         urgent = false;
         // After a failure it takes another key, since the user may have lost the permission for this one.
-        RangeRequest probe = KeyRange.revisionProbe(checked.get(Math.floorMod(failures, checked.size())).key());
-        Calls.onDone(connection.callOnLoop(channel, KVGrpc.getRangeMethod(), probe, Calls.withTimeout(READ_TIMEOUT)), (response, failure) -> {
-            reading = false;
-            if (failure == null) {
-                compare(checked, passed, response.getHeader().getRevision());
-            } else {
-                failures++;
-                urgent |= wasUrgent && RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
-            }
-            interested.clear();
-            next.cancel();
-            if (urgent) {
-                next.schedule(RETRY_NANOS);
-            }
-            watchersChanged();
-        });
+        RangeRequest probe = KeyRange.revisionProbe(
+                checked.get(Math.floorMod(failures, checked.size())).key());
+        Calls.onDone(
+                connection.callOnLoop(channel, KVGrpc.getRangeMethod(), probe, Calls.withTimeout(READ_TIMEOUT)),
+                (response, failure) -> {
+                    reading = false;
+                    if (failure == null) {
+                        compare(checked, passed, response.getHeader().getRevision());
+                    } else {
+                        failures++;
+                        urgent |= wasUrgent && RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
+                    }
+                    interested.clear();
+                    next.cancel();
+                    if (urgent) {
+                        next.schedule(RETRY_NANOS);
+                    }
+                    watchersChanged();
+                });
     }
 
     private void compare(List<Watcher> checked, long[] passed, long revision) {

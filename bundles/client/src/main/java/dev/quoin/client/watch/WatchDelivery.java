@@ -34,7 +34,8 @@ public final class WatchDelivery implements Watcher.Sink {
     private long waitingBytes;
     private boolean stopped;
 
-    public WatchDelivery(WatchStreams streams, Namespace namespace, WatchCreateRequest request, Consumer<WatchResponse> listener) {
+    public WatchDelivery(
+            WatchStreams streams, Namespace namespace, WatchCreateRequest request, Consumer<WatchResponse> listener) {
         this.streams = streams;
         this.listener = listener;
         loop = streams.connection.transport.loop;

@@ -45,7 +45,8 @@ final class WatchStream {
     private @Nullable Watcher creating;
 
     /** The older stream that has refused this stream's first watcher, perhaps because its token has expired. */
-    @Nullable WatchStream refusedBy;
+    @Nullable
+    WatchStream refusedBy;
 
     private boolean awaitsCreation;
     private long creations;
@@ -100,7 +101,8 @@ final class WatchStream {
     }
 
     private void cancel(long id) {
-        send(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+        send(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
     }
 
     private void send(WatchRequest.Builder request) {
@@ -114,31 +116,37 @@ final class WatchStream {
     private ClientCall<WatchRequest, WatchResponse> open() {
         Executor loop = streams.connection.transport.loop;
         ClientCall<WatchRequest, WatchResponse> opened = Calls.detached(
-                streams.channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withExecutor(loop).withOption(Calls.IDEMPOTENT, true));
+                streams.channel,
+                WatchGrpc.getWatchMethod(),
+                CallOptions.DEFAULT.withExecutor(loop).withOption(Calls.IDEMPOTENT, true));
         Metadata headers = new Metadata();
         if (endpoints.size() > 1) {
             headers.put(Calls.REQUIRE_LEADER, "true"); // A partitioned member then ends the stream.
         }
-        opened.start(new ClientCall.Listener<>() {
-            @Override
-            public void onMessage(WatchResponse response) {
-                loop.execute(() -> {
-                    try {
-                        if (!ended) {
-                            opened.request(1);
-                            route(response);
-                        }
-                    } catch (Throwable e) {
-                        end(Status.ABORTED.withDescription("the client could not handle a response: " + e).withCause(e));
+        opened.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(WatchResponse response) {
+                        loop.execute(() -> {
+                            try {
+                                if (!ended) {
+                                    opened.request(1);
+                                    route(response);
+                                }
+                            } catch (Throwable e) {
+                                end(Status.ABORTED
+                                        .withDescription("the client could not handle a response: " + e)
+                                        .withCause(e));
+                            }
+                        });
                     }
-                });
-            }
 
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-                loop.execute(() -> end(status));
-            }
-        }, headers);
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        loop.execute(() -> end(status));
+                    }
+                },
+                headers);
         call = opened;
         opened.request(READ_AHEAD);
         return opened;
@@ -206,7 +214,8 @@ final class WatchStream {
      */
     private void onProgressOverdue() {
         streams.revisions.checkNow(revision -> {
-            if (!select(each -> each.wantsProgress && !each.startsAfter(revision)).isEmpty()) {
+            if (!select(each -> each.wantsProgress && !each.startsAfter(revision))
+                    .isEmpty()) {
                 streams.isolate(select(each -> each.startsAfter(revision)));
                 sendProgressRequest();
             }

@@ -80,15 +80,19 @@ public final class WatchStreams {
     /** Gives the waiting watchers to new streams, or else to the smallest ones that are not creating another. */
     void assign() {
         shared.removeIf(stream -> !stream.endpoints.equals(connection.endpoints.names()));
-        while (!reopening.isScheduled() && !connection.endpoints.isClosed() && !(waiting.isEmpty() && waitingFirst.isEmpty())) {
+        while (!reopening.isScheduled()
+                && !connection.endpoints.isClosed()
+                && !(waiting.isEmpty() && waitingFirst.isEmpty())) {
             if (shared.size() < connection.settings.watchStreams) {
                 shared.add(new WatchStream(this));
             }
-            Optional<WatchStream> idle = shared.stream().filter(WatchStream::isIdle).min(Comparator.comparingInt(WatchStream::size));
+            Optional<WatchStream> idle =
+                    shared.stream().filter(WatchStream::isIdle).min(Comparator.comparingInt(WatchStream::size));
             if (idle.isEmpty()) {
                 return;
             }
-            Watcher next = (waitingFirst.isEmpty() ? waiting : waitingFirst).iterator().next();
+            Watcher next =
+                    (waitingFirst.isEmpty() ? waiting : waitingFirst).iterator().next();
             queueOf(next).remove(next);
             idle.get().add(next);
         }
@@ -143,7 +147,8 @@ public final class WatchStreams {
                 if ((watcher.resumes && RetryPolicy.mayReopen(status)) || (renewed && countRenewal(watcher))) {
                     reopen(watcher);
                 } else {
-                    watcher.fail(status.isOk() ? Status.UNAVAILABLE.withDescription("the server ended the watch") : status);
+                    watcher.fail(
+                            status.isOk() ? Status.UNAVAILABLE.withDescription("the server ended the watch") : status);
                 }
             }
         }
@@ -151,7 +156,8 @@ public final class WatchStreams {
     }
 
     private boolean countRenewal(Watcher watcher) {
-        int limit = watcher.wasCreated() && connection.tokens.areSupplied() ? SUPPLIED_RENEWALS_MAX : TOKEN_RENEWALS_MAX;
+        int limit =
+                watcher.wasCreated() && connection.tokens.areSupplied() ? SUPPLIED_RENEWALS_MAX : TOKEN_RENEWALS_MAX;
         return ++watcher.tokenRenewals <= limit;
     }
 

@@ -33,7 +33,8 @@ public final class Watcher {
     private final Sink sink;
     private final List<Event> fragments = new ArrayList<>();
 
-    @Nullable WatchStream stream;
+    @Nullable
+    WatchStream stream;
 
     /** The ID that the server has given it on its stream. */
     long id = NO_ID;
@@ -147,7 +148,8 @@ public final class Watcher {
         if (response.getFragment()) {
             fragments.addAll(response.getEventsList());
         } else if (response.getEventsCount() > 0) {
-            nextRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+            nextRevision =
+                    response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
             deliver(joined(response));
         } else {
             // Older servers answer a progress request even while the watcher is still catching up.
@@ -167,7 +169,11 @@ public final class Watcher {
         if (fragments.isEmpty()) {
             return last;
         }
-        WatchResponse whole = last.toBuilder().clearEvents().addAllEvents(fragments).addAllEvents(last.getEventsList()).build();
+        WatchResponse whole = last.toBuilder()
+                .clearEvents()
+                .addAllEvents(fragments)
+                .addAllEvents(last.getEventsList())
+                .build();
         fragments.clear();
         return whole;
     }
@@ -175,7 +181,12 @@ public final class Watcher {
     private void deliver(WatchResponse response) {
         boolean hasCallersId = response.getWatchId() == NO_ID || response.getWatchId() == request.getWatchId();
         try {
-            sink.accept(namespace.remove(hasCallersId ? response : response.toBuilder().setWatchId(request.getWatchId()).build()));
+            sink.accept(namespace.remove(
+                    hasCallersId
+                            ? response
+                            : response.toBuilder()
+                                    .setWatchId(request.getWatchId())
+                                    .build()));
         } catch (RuntimeException | Error e) {
             // The position has passed these events, so continuing, as after an OutOfMemoryError, would leave a gap.
             fail(Status.fromThrowable(e));

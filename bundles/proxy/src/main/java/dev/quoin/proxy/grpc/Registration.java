@@ -65,10 +65,13 @@ final class Registration implements AutoCloseable {
         entry.addProperty("Metadata", metadata.toString());
         var registration = backend.registration(options.prefix() + "/" + options.address(), entry.toString())
                 .ttl(Duration.ofSeconds(Math.min(options.ttlSeconds(), TTL_SECONDS_MAX)))
-                .onFailure(status -> LOG.atWarn().addKeyValue("error", status.getCode() + ": " + status.getDescription()).log("failed to register the proxy; retrying"))
+                .onFailure(status -> LOG.atWarn()
+                        .addKeyValue("error", status.getCode() + ": " + status.getDescription())
+                        .log("failed to register the proxy; retrying"))
                 .start();
         unregister = registration::close;
-        var unused = registration.registered()
+        var unused = registration
+                .registered()
                 .thenRun(() -> LOG.atInfo()
                         .addKeyValue("addr", options.address())
                         .addKeyValue("lease-ttl", options.ttlSeconds())

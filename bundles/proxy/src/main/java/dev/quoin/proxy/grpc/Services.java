@@ -101,7 +101,9 @@ final class Services implements AutoCloseable {
         for (MethodDescriptor<?, ?> method : CachingBackend.LOCKS_AND_ELECTIONS) {
             unary(method, cached);
         }
-        NamespaceGuard guard = options.namespace().isEmpty() ? null : new NamespaceGuard(Keys.of(options.namespace()), charged.channel(), cached);
+        NamespaceGuard guard = options.namespace().isEmpty()
+                ? null
+                : new NamespaceGuard(Keys.of(options.namespace()), charged.channel(), cached);
         unary(LeaseGrpc.getLeaseRevokeMethod(), guard == null ? cached : guard);
         if (guard != null) {
             handle(MaintenanceGrpc.getSnapshotMethod(), guard::refuseSnapshot);

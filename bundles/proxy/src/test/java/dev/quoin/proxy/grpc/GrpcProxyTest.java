@@ -118,7 +118,8 @@ final class GrpcProxyTest {
             member.wipe();
             member.start();
             CompletableFuture<Event> seen = new CompletableFuture<>();
-            Watch watch = proxy.client.watch(request, response -> response.getEventsList().forEach(seen::complete));
+            Watch watch = proxy.client.watch(
+                    request, response -> response.getEventsList().forEach(seen::complete));
             assertThat(watch.created().join()).isOne();
             proxy.client.put("restored", "after").join();
             assertThat(seen.get().getKv().getModRevision()).isEqualTo(2);

@@ -70,8 +70,8 @@ public final class DiscoveryComponent {
             connection = null;
             return;
         }
-        Publisher publisher = new Publisher(
-                client, config.prefix().strip() + framework + "/", Duration.ofSeconds(config.ttl()));
+        Publisher publisher =
+                new Publisher(client, config.prefix().strip() + framework + "/", Duration.ofSeconds(config.ttl()));
         Mirror mirror = client.mirror(
                 Keys.of(config.prefix().strip()),
                 remote::stored,

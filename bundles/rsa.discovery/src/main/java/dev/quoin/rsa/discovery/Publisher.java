@@ -27,7 +27,8 @@ final class Publisher implements EndpointEventListener {
         this.prefix = prefix;
         keys = client.registrationGroup(prefix)
                 .ttl(ttl)
-                .onFailure(status -> LOG.warn("cannot announce endpoints, retrying: {} {}", status.getCode(), status.getDescription()))
+                .onFailure(status -> LOG.warn(
+                        "cannot announce endpoints, retrying: {} {}", status.getCode(), status.getDescription()))
                 .start();
     }
 

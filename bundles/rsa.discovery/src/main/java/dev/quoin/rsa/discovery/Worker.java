@@ -27,11 +27,10 @@ final class Worker {
             return;
         }
         try {
-            thread.execute(
-                    () -> {
-                        requested.set(false);
-                        task.run();
-                    });
+            thread.execute(() -> {
+                requested.set(false);
+                task.run();
+            });
         } catch (RejectedExecutionException stopped) {
             requested.set(true);
         }

@@ -82,9 +82,15 @@ class PublisherTest {
                                 .setTTL(grant.getTTL())
                                 .build());
                     } else if (request instanceof RangeRequest) {
-                        answer(RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(2)).addKvs(KeyValue.newBuilder().setKey(Keys.of("/own/gone")).setLease(1)).build());
+                        answer(RangeResponse.newBuilder()
+                                .setHeader(ResponseHeader.newBuilder().setRevision(2))
+                                .addKvs(KeyValue.newBuilder()
+                                        .setKey(Keys.of("/own/gone"))
+                                        .setLease(1))
+                                .build());
                     } else if (request instanceof TxnRequest txn) {
-                        deleted.complete(txn.getSuccess(0).getRequestDeleteRange().getKey());
+                        deleted.complete(
+                                txn.getSuccess(0).getRequestDeleteRange().getKey());
                         answer(TxnResponse.getDefaultInstance());
                     } else if (request instanceof PutRequest) {
                         listener.onClose(Status.RESOURCE_EXHAUSTED, new Metadata());

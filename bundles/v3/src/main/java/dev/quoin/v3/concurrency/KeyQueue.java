@@ -65,9 +65,14 @@ final class KeyQueue {
                     .addFailure(RequestOp.newBuilder().setRequestRange(absent.read()))
                     .addFailure(owner)
                     .build();
-            return session.txn(request).thenCompose(response -> response.getSucceeded()
-                    ? CompletableFuture.completedFuture(written(new Ticket(absent.key(), response.getHeader().getRevision(), lease), response.getHeader(), response))
-                    : takeOver(response, lease, value));
+            return session.txn(request)
+                    .thenCompose(response -> response.getSucceeded()
+                            ? CompletableFuture.completedFuture(written(
+                                    new Ticket(
+                                            absent.key(), response.getHeader().getRevision(), lease),
+                                    response.getHeader(),
+                                    response))
+                            : takeOver(response, lease, value));
         });
     }
 
@@ -75,7 +80,8 @@ final class KeyQueue {
         KeyValue own = found.getResponses(0).getResponseRange().getKvs(0);
         Ticket ticket = new Ticket(own.getKey(), own.getCreateRevision(), lease);
         ByteString wanted = value == null ? own.getValue() : value;
-        CompletableFuture<Boolean> settled = wanted.equals(own.getValue()) && isFirst(ticket, found.getResponses(1).getResponseRange())
+        CompletableFuture<Boolean> settled = wanted.equals(own.getValue())
+                        && isFirst(ticket, found.getResponses(1).getResponseRange())
                 ? neverWaited(ticket)
                 : CompletableFuture.completedFuture(false);
         return settled.thenCompose(unchanged -> {
@@ -84,7 +90,9 @@ final class KeyQueue {
             } else if (session.isCancelled()) {
                 return CompletableFuture.failedFuture(new MemberException(Session.CANCELED));
             }
-            return session.txn(ticket.update(wanted).toBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(first())).build())
+            return session.txn(ticket.update(wanted).toBuilder()
+                            .addSuccess(RequestOp.newBuilder().setRequestRange(first()))
+                            .build())
                     .thenCompose(response -> response.getSucceeded()
                             ? CompletableFuture.completedFuture(written(ticket, found.getHeader(), response))
                             : join(lease, value));
@@ -93,12 +101,20 @@ final class KeyQueue {
 
     /** No call removes a key that was the first from its creation on, so asking for it again writes nothing, as in etcd. */
     private CompletableFuture<Boolean> neverWaited(Ticket ticket) {
-        return session.range(first().toBuilder().setRevision(ticket.revision()).setKeysOnly(true).setSerializable(true).build())
+        return session.range(first().toBuilder()
+                        .setRevision(ticket.revision())
+                        .setKeysOnly(true)
+                        .setSerializable(true)
+                        .build())
                 .handle((then, compacted) -> compacted == null && isFirst(ticket, then));
     }
 
     private static Joined written(Ticket ticket, ResponseHeader header, TxnResponse write) {
-        return new Joined(ticket, header, write.getHeader().getRevision(), isFirst(ticket, write.getResponses(1).getResponseRange()));
+        return new Joined(
+                ticket,
+                header,
+                write.getHeader().getRevision(),
+                isFirst(ticket, write.getResponses(1).getResponseRange()));
     }
 
     private static boolean isFirst(Ticket ticket, RangeResponse oldest) {
@@ -128,7 +144,8 @@ final class KeyQueue {
     private CompletableFuture<ResponseHeader> confirm(Joined joined, RangeResponse own, String lost) {
         if (session.isCancelled()) {
             return CompletableFuture.failedFuture(new MemberException(Session.CANCELED));
-        } else if (own.getKvsCount() != 1 || own.getKvs(0).getCreateRevision() != joined.ticket().revision()) {
+        } else if (own.getKvsCount() != 1
+                || own.getKvs(0).getCreateRevision() != joined.ticket().revision()) {
             return CompletableFuture.failedFuture(new MemberException(lost));
         } else if (own.getKvs(0).getModRevision() == joined.written()) {
             return CompletableFuture.completedFuture(own.getHeader());

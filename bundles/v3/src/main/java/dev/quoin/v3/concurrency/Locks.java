@@ -30,10 +30,12 @@ public final class Locks {
 
     private static CompletableFuture<LockResponse> lock(Session session, LockRequest request) {
         KeyQueue queue = new KeyQueue(session, request.getName());
-        return queue.join(request.getLease(), null).thenCompose(joined -> queue.awaitTurn(joined, EXPIRED).thenApply(header -> LockResponse.newBuilder()
-                    .setHeader(header)
-                    .setKey(joined.ticket().key())
-                    .build()));
+        return queue.join(request.getLease(), null)
+                .thenCompose(joined -> queue.awaitTurn(joined, EXPIRED)
+                        .thenApply(header -> LockResponse.newBuilder()
+                                .setHeader(header)
+                                .setKey(joined.ticket().key())
+                                .build()));
     }
 
     private static CompletableFuture<UnlockResponse> unlock(Session session, UnlockRequest request) {

@@ -123,7 +123,8 @@ final class Session {
         memory.retain();
         return txn(request).whenComplete((response, thrown) -> {
             if (thrown instanceof MemberException failure
-                    && (failure.code() == EtcdError.NO_LEADER.code() || failure.text().startsWith(EtcdError.TOO_MANY_REQUESTS.text()))
+                    && (failure.code() == EtcdError.NO_LEADER.code()
+                            || failure.text().startsWith(EtcdError.TOO_MANY_REQUESTS.text()))
                     && !failure.text().startsWith(EtcdError.STOPPED.text())) {
                 var unused = loop.after(CLEAN_UP_MILLIS, () -> {
                     var unusedAttempt = cleanUp(request);

@@ -39,7 +39,10 @@ record Ticket(ByteString key, long revision, long lease) {
 
     TxnRequest removalIfWrittenAt(long modRevision) {
         return removal().toBuilder()
-                .addCompare(Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.MOD).setModRevision(modRevision))
+                .addCompare(Compare.newBuilder()
+                        .setKey(key)
+                        .setTarget(Compare.CompareTarget.MOD)
+                        .setModRevision(modRevision))
                 .build();
     }
 

@@ -31,24 +31,31 @@ final class BasicCallers {
             mischief.caller(() -> contend(lease));
         }
         mischief.caller(this::changeWatches);
-        this.client.mirror(Keys.of(mischief.prefix + "data/"), entries -> {
-            mischief.misbehave();
-            mirrored = entries;
-        }, failure -> mischief.misbehave());
+        this.client.mirror(
+                Keys.of(mischief.prefix + "data/"),
+                entries -> {
+                    mischief.misbehave();
+                    mirrored = entries;
+                },
+                failure -> mischief.misbehave());
     }
 
     private void contend(Lease lease) {
         String name = mischief.prefix + "locks/shared";
-        mischief.impatiently(mischief.oneIn(2) ? client.lock(name, lease) : client.election(name).campaign(lease, Keys.of("v"))).ifPresent(owner -> {
-            mischief.workUnder("shared", lease::isAlive);
-            CompletableFuture<Boolean> released = owner.release();
-            if (mischief.oneIn(3)) {
-                released.cancel(true);
-            }
-            if (mischief.oneIn(3)) {
-                mischief.later(() -> owner.release().cancel(false));
-            }
-        });
+        mischief.impatiently(
+                        mischief.oneIn(2)
+                                ? client.lock(name, lease)
+                                : client.election(name).campaign(lease, Keys.of("v")))
+                .ifPresent(owner -> {
+                    mischief.workUnder("shared", lease::isAlive);
+                    CompletableFuture<Boolean> released = owner.release();
+                    if (mischief.oneIn(3)) {
+                        released.cancel(true);
+                    }
+                    if (mischief.oneIn(3)) {
+                        mischief.later(() -> owner.release().cancel(false));
+                    }
+                });
     }
 
     /** There are more watches than streams. */
@@ -62,11 +69,24 @@ final class BasicCallers {
     }
 
     void verify() {
-        mischief.eventually("the watches are created", () -> followers.stream().allMatch(follower -> follower.watch.created().isDone()));
-        long last = Await.answer("a put", () -> direct.put(mischief.prefix + "data/counter", "").join()).getHeader().getRevision();
-        mischief.eventually("each watch continues or ends", () -> followers.stream().allMatch(follower ->
-                follower.watch.done().isDone() ? follower.endedForAReason() : follower.seen.getModRevision() >= last));
-        mischief.eventually("the mirror equals the store", () -> stored(direct, mischief.prefix + "data/").equals(mirrored));
+        mischief.eventually(
+                "the watches are created",
+                () -> followers.stream()
+                        .allMatch(follower -> follower.watch.created().isDone()));
+        long last = Await.answer(
+                        "a put",
+                        () -> direct.put(mischief.prefix + "data/counter", "").join())
+                .getHeader()
+                .getRevision();
+        mischief.eventually(
+                "each watch continues or ends",
+                () -> followers.stream()
+                        .allMatch(follower -> follower.watch.done().isDone()
+                                ? follower.endedForAReason()
+                                : follower.seen.getModRevision() >= last));
+        mischief.eventually(
+                "the mirror equals the store",
+                () -> stored(direct, mischief.prefix + "data/").equals(mirrored));
     }
 
     static List<KeyValue> stored(Client direct, String prefix) {
@@ -77,22 +97,29 @@ final class BasicCallers {
     private final class Follower {
         volatile KeyValue seen = KeyValue.getDefaultInstance();
         final boolean careless = mischief.oneIn(4);
-        final Watch watch = client.watch(Keys.watchOfPrefix(Keys.of(mischief.prefix + "data/counter")).build(), this::accept);
+        final Watch watch = client.watch(
+                Keys.watchOfPrefix(Keys.of(mischief.prefix + "data/counter")).build(), this::accept);
 
         private void accept(WatchResponse response) {
             for (Event event : response.getEventsList()) {
                 if (careless) {
                     mischief.misbehave();
                 }
-                mischief.check(seen.getVersion() == 0 || event.getKv().getVersion() == seen.getVersion() + 1, "a watch has a gap");
+                mischief.check(
+                        seen.getVersion() == 0 || event.getKv().getVersion() == seen.getVersion() + 1,
+                        "a watch has a gap");
                 seen = event.getKv();
                 mischief.count("events").incrementAndGet();
             }
         }
 
         boolean endedForAReason() {
-            String reason = watch.done().handle((closed, failure) -> String.valueOf(failure)).join();
-            mischief.check(reason.contains("compacted") || (careless && reason.contains(Mischief.INJECTED)), "a watch got " + reason);
+            String reason = watch.done()
+                    .handle((closed, failure) -> String.valueOf(failure))
+                    .join();
+            mischief.check(
+                    reason.contains("compacted") || (careless && reason.contains(Mischief.INJECTED)),
+                    "a watch got " + reason);
             return true;
         }
     }

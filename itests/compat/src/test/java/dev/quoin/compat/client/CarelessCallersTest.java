@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -50,6 +51,7 @@ final class CarelessCallersTest {
     }
 
     @Seeded(count = 1)
+    @Tag("long")
     void onQuoin(long seed) throws Exception {
         run(Server.Kind.QUOIN, seed);
     }
@@ -61,32 +63,51 @@ final class CarelessCallersTest {
 
     private void run(Server.Kind kind, long seed) throws Exception {
         if (cluster == null) {
-            cluster = Cluster.of(directory, Collections.nCopies(3, kind), Server::embedded).start();
+            cluster = Cluster.of(directory, Collections.nCopies(3, kind), Server::embedded)
+                    .start();
             for (Server member : cluster.members()) {
                 relays.add(new TcpRelay(member.clientPort()));
             }
         }
         ExecutorService fewThreads = Executors.newFixedThreadPool(2);
         try (Mischief mischief = new Mischief(seed);
-                Client direct = Client.builder().endpoints(cluster.endpoints().split(",")).build();
-                Client anywhere = Client.builder().endpoints(relays.stream().map(TcpRelay::url).toList()).build();
+                Client direct = Client.builder()
+                        .endpoints(cluster.endpoints().split(","))
+                        .build();
+                Client anywhere = Client.builder()
+                        .endpoints(relays.stream().map(TcpRelay::url).toList())
+                        .build();
                 Client narrow = throughOneRelay(mischief).executor(fewThreads).build()) {
             relays.forEach(relay -> relay.roundTrip(Duration.ofMillis(mischief.oneIn(3) ? 20 : 0)));
-            List<BasicCallers> basic = Stream.of(anywhere, narrow).map(client -> new BasicCallers(mischief, client, direct)).toList();
-            List<RecipeCallers> recipes = Stream.of(anywhere, narrow).filter(client -> RECIPES)
-                    .map(client -> new RecipeCallers(mischief, client, direct, () -> throughOneRelay(mischief).build())).toList();
+            List<BasicCallers> basic = Stream.of(anywhere, narrow)
+                    .map(client -> new BasicCallers(mischief, client, direct))
+                    .toList();
+            List<RecipeCallers> recipes = Stream.of(anywhere, narrow)
+                    .filter(client -> RECIPES)
+                    .map(client -> new RecipeCallers(
+                            mischief,
+                            client,
+                            direct,
+                            () -> throughOneRelay(mischief).build()))
+                    .toList();
             mischief.caller(() -> write(mischief, direct));
             for (int i = 0; i < FAULTS; i++) {
                 disturb(mischief, i == RESTART_AT);
             }
             for (String what : RECIPES ? List.of("events", "shared", "own", "leader") : List.of("events", "shared")) {
-                mischief.eventually("the run makes progress with " + what, () -> mischief.count(what).get() >= 3);
+                mischief.eventually(
+                        "the run makes progress with " + what,
+                        () -> mischief.count(what).get() >= 3);
             }
             mischief.calmDown();
             basic.forEach(BasicCallers::verify);
-            mischief.eventually("a candidate leads", () -> !RECIPES || recipes.stream().anyMatch(RecipeCallers::leads));
+            mischief.eventually(
+                    "a candidate leads", () -> !RECIPES || recipes.stream().anyMatch(RecipeCallers::leads));
             recipes.forEach(RecipeCallers::verify);
-            mischief.eventually("all that was given up is deleted", () -> BasicCallers.stored(direct, mischief.prefix + "locks/").isEmpty());
+            mischief.eventually(
+                    "all that was given up is deleted",
+                    () -> BasicCallers.stored(direct, mischief.prefix + "locks/")
+                            .isEmpty());
             assertThat(mischief.violations).isEmpty();
         } finally {
             fewThreads.shutdown();
@@ -100,9 +121,15 @@ final class CarelessCallersTest {
     private static void write(Mischief mischief, Client direct) {
         String key = mischief.prefix + "data/" + mischief.random.nextInt(5);
         (mischief.oneIn(3) ? direct.delete(key) : direct.put(key, "" + mischief.millis())).join();
-        long revision = direct.put(mischief.prefix + "data/counter", "").join().getHeader().getRevision();
+        long revision = direct.put(mischief.prefix + "data/counter", "")
+                .join()
+                .getHeader()
+                .getRevision();
         if (mischief.oneIn(40)) {
-            direct.call(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(revision).build()).join();
+            direct.call(
+                            KVGrpc.getCompactMethod(),
+                            CompactionRequest.newBuilder().setRevision(revision).build())
+                    .join();
         }
         mischief.pause(30);
     }
@@ -110,7 +137,11 @@ final class CarelessCallersTest {
     private void disturb(Mischief mischief, boolean restart) throws IOException {
         mischief.pause(300 + mischief.millis());
         if (restart) {
-            Server member = cluster.member(mischief.random.nextInt(3)); member.stop(); member.start();
+            Server member = cluster.member(mischief.random.nextInt(3));
+            mischief.restarting = true;
+            member.stop();
+            member.start();
+            mischief.restarting = false;
             return;
         }
         List<TcpRelay> hit = mischief.oneIn(2) ? relays : List.of(relays.get(mischief.random.nextInt(3)));

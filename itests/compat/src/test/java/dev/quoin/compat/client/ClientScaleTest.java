@@ -40,7 +40,10 @@ final class ClientScaleTest {
         for (int first = 0; first < keys; first += BATCH) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             for (int i = first; i < first + BATCH; i++) {
-                txn.addSuccessBuilder().getRequestPutBuilder().setKey(Keys.of("k/" + i + "/k")).setValue(Keys.of(value));
+                txn.addSuccessBuilder()
+                        .getRequestPutBuilder()
+                        .setKey(Keys.of("k/" + i + "/k"))
+                        .setValue(Keys.of(value));
             }
             revision = client.txn(txn.build()).join().getHeader().getRevision();
         }
@@ -49,20 +52,28 @@ final class ClientScaleTest {
 
     @ParameterizedTest
     @EnumSource(Server.Kind.class)
-    void tenThousandWatchesOutlastARestartAndBlockedListeners(Server.Kind kind, @TempDir Path directory) throws Exception {
+    void tenThousandWatchesOutlastARestartAndBlockedListeners(Server.Kind kind, @TempDir Path directory)
+            throws Exception {
         CompletableFuture<Void> returns = new CompletableFuture<>();
         AtomicInteger events = new AtomicInteger();
         try (Server member = start(kind, directory);
-                Client client = Client.builder().endpoints(member.endpoint()).failoverTimeout(Await.LIMIT).build()) {
-            List<Watch> watches = IntStream.range(0, WATCHES).mapToObj(i -> client.namespace("k/" + i + "/").watch(Keys.watchOfPrefix(Keys.of("")).build(), response -> {
-                if (i < BATCH && !response.getCreated()) {
-                    returns.join();
-                }
-                events.addAndGet(response.getEventsCount());
-            })).toList();
+                Client client = Client.builder()
+                        .endpoints(member.endpoint())
+                        .failoverTimeout(Await.LIMIT)
+                        .build()) {
+            List<Watch> watches = IntStream.range(0, WATCHES)
+                    .mapToObj(i -> client.namespace("k/" + i + "/")
+                            .watch(Keys.watchOfPrefix(Keys.of("")).build(), response -> {
+                                if (i < BATCH && !response.getCreated()) {
+                                    returns.join();
+                                }
+                                events.addAndGet(response.getEventsCount());
+                            }))
+                    .toList();
             watches.forEach(watch -> watch.created().join());
             fill(client, WATCHES, "1");
-            member.stop(); member.start();
+            member.stop();
+            member.start();
             fill(client, WATCHES, "2");
             Await.until("the events of the other watches", () -> events.get() == 2 * (WATCHES - BATCH));
             returns.complete(null);
@@ -76,15 +87,27 @@ final class ClientScaleTest {
     void aCacheFollowsAHundredThousandKeys(Server.Kind kind, @TempDir Path directory) throws Exception {
         AtomicInteger events = new AtomicInteger();
         try (Server member = start(kind, directory);
-                Client client = Client.builder().endpoints(member.endpoint()).failoverTimeout(Await.LIMIT).build()) {
+                Client client = Client.builder()
+                        .endpoints(member.endpoint())
+                        .failoverTimeout(Await.LIMIT)
+                        .build()) {
             fill(client, KEYS, "x".repeat(200));
-            PrefixCache cache = client.cache("k/").onChange(event -> events.incrementAndGet()).start();
+            PrefixCache cache = client.cache("k/")
+                    .onChange(event -> events.incrementAndGet())
+                    .start();
             cache.awaitLoaded(Await.LIMIT);
-            member.stop(); member.start();
+            member.stop();
+            member.start();
             fill(client, BATCH, "changed");
             cache.awaitRevision(client.put("outside", "").join().getHeader().getRevision(), Await.LIMIT);
-            assertThat(cache.entries()).hasSize(KEYS).isEqualTo(client.list("k/", 5000).join().streamAll().toList());
-            client.delete(DeleteRangeRequest.newBuilder().setKey(Keys.of("k/")).setRangeEnd(Keys.of("k0")).build()).join();
+            assertThat(cache.entries())
+                    .hasSize(KEYS)
+                    .isEqualTo(client.list("k/", 5000).join().streamAll().toList());
+            client.delete(DeleteRangeRequest.newBuilder()
+                            .setKey(Keys.of("k/"))
+                            .setRangeEnd(Keys.of("k0"))
+                            .build())
+                    .join();
             Await.until("an event for each change", () -> events.get() == 2 * KEYS + BATCH);
             assertThat(cache.size()).isZero();
         }

@@ -42,6 +42,9 @@ final class Mischief implements AutoCloseable {
     final Random random;
     final String prefix;
 
+    /** While a member restarts, the callers leave it most of the processors. */
+    volatile boolean restarting;
+
     private final CompletableFuture<Void> calm = new CompletableFuture<>();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1);
     private final List<Thread> callers = new ArrayList<>();
@@ -86,10 +89,13 @@ final class Mischief implements AutoCloseable {
         Thread thread = new Thread(() -> {
             while (!calm.isDone()) {
                 try {
+                    pause(restarting ? 8 * millis() + 500 : 0);
                     step.run();
                 } catch (Exception | AssertionError e) {
                     Status.Code code = Status.fromThrowable(e).getCode();
-                    check(code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED, "a caller got " + e);
+                    check(
+                            code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED,
+                            "a caller got " + e);
                 }
             }
         });
@@ -104,7 +110,11 @@ final class Mischief implements AutoCloseable {
             pause(oneIn(30) ? Integer.MAX_VALUE : millis());
         }
         if (oneIn(10)) {
-            raise(List.of(new IOException(INJECTED), new StackOverflowError(INJECTED), new IllegalStateException(INJECTED)).get(random.nextInt(3)));
+            raise(List.of(
+                            new IOException(INJECTED),
+                            new StackOverflowError(INJECTED),
+                            new IllegalStateException(INJECTED))
+                    .get(random.nextInt(3)));
         }
     }
 
@@ -116,17 +126,23 @@ final class Mischief implements AutoCloseable {
     /** Gives a request up after a random time, in one of three ways. The result is empty if that came first. */
     <T> Optional<T> impatiently(CompletableFuture<T> request) {
         int way = random.nextInt(3);
-        later(() -> {
-            switch (way) {
-                case 0 -> request.cancel(true);
-                case 1 -> request.complete(null);
-                default -> request.completeExceptionally(new TimeoutException());
-            }
-        });
+        var unused = timer.schedule(
+                () -> {
+                    switch (way) {
+                        case 0 -> request.cancel(true);
+                        case 1 -> request.complete(null);
+                        default -> request.completeExceptionally(new TimeoutException());
+                    }
+                },
+                (oneIn(3) ? 16L : 1L) * millis(),
+                TimeUnit.MILLISECONDS);
         return Optional.ofNullable(request.exceptionally(failure -> {
-            check(failure instanceof CancellationException || failure instanceof TimeoutException, "a request got " + failure);
-            return null;
-        }).join());
+                    check(
+                            failure instanceof CancellationException || failure instanceof TimeoutException,
+                            "a request got " + failure);
+                    return null;
+                })
+                .join());
     }
 
     /** Notes a caller that runs under a lock for as long as the supplier says so, and checks that it is the only one. */
@@ -156,7 +172,8 @@ final class Mischief implements AutoCloseable {
                 case 1 -> lateCalls.add(call.send().whenComplete((response, failure) -> later(call::reply)));
                 case 2 -> lateCalls.add(call.send().whenComplete((response, failure) -> call.fail(Status.UNAVAILABLE)));
                 default -> {
-                    lateCalls.add(CompletableFuture.supplyAsync(() -> call, this::later).thenCompose(CallRelay.Call::send));
+                    lateCalls.add(CompletableFuture.supplyAsync(() -> call, this::later)
+                            .thenCompose(CallRelay.Call::send));
                     call.fail(Status.UNAVAILABLE);
                 }
             }

@@ -41,8 +41,16 @@ final class RecipeCallers {
         this.mischief = mischief;
         this.client = mischief.unreliable(client).namespace(mischief.prefix);
         this.direct = direct.namespace(mischief.prefix);
-        cache = this.client.cache("data/").onChange(this::onChange).onFailure(failure -> {}).start();
-        registration = this.client.registration(key, registered).ttl(SHORT_TTL).onFailure(failure -> {}).start();
+        cache = this.client
+                .cache("data/")
+                .onChange(this::onChange)
+                .onFailure(failure -> {})
+                .start();
+        registration = this.client
+                .registration(key, registered)
+                .ttl(SHORT_TTL)
+                .onFailure(failure -> {})
+                .start();
         leadership = candidate();
         mischief.caller(() -> lock("own"));
         mischief.caller(() -> lock(mischief.oneIn(2) ? "own" : "shared"));
@@ -88,8 +96,13 @@ final class RecipeCallers {
     /** An application that ends at any step, and releases nothing. */
     private void die(Client process) {
         try (process) {
-            var unused = process.mutex(mischief.prefix + "locks/dying", SHORT_TTL).lockAsync().thenAccept(owner -> mischief.enter("dying", owner::isHeld));
-            process.registration(mischief.prefix + "locks/registered", "").ttl(SHORT_TTL).onFailure(failure -> {}).start();
+            var unused = process.mutex(mischief.prefix + "locks/dying", SHORT_TTL)
+                    .lockAsync()
+                    .thenAccept(owner -> mischief.enter("dying", owner::isHeld));
+            process.registration(mischief.prefix + "locks/registered", "")
+                    .ttl(SHORT_TTL)
+                    .onFailure(failure -> {})
+                    .start();
             mischief.pause(mischief.millis());
         }
         mischief.pause(500);
@@ -97,7 +110,8 @@ final class RecipeCallers {
 
     private Leadership candidate() {
         Object work = new Object();
-        return client.leadership("locks/leader").ttl(SHORT_TTL)
+        return client.leadership("locks/leader")
+                .ttl(SHORT_TTL)
                 .onGained(owner -> {
                     mischief.check(working.add(work), "onGained ran twice without onLost");
                     mischief.enter("leader", owner::isHeld);
@@ -131,15 +145,22 @@ final class RecipeCallers {
     private void readOwnWrite() {
         long written = direct.put("data/written", "").join().getHeader().getRevision();
         long later = direct.put("outside", "").join().getHeader().getRevision();
-        mischief.impatiently(cache.reached(later)).ifPresent(reached ->
-                mischief.check(cache.get("data/written").orElseThrow().getModRevision() >= written, "a cache lacks a revision that it has reached"));
+        mischief.impatiently(cache.reached(later))
+                .ifPresent(reached -> mischief.check(
+                        cache.get("data/written").orElseThrow().getModRevision() >= written,
+                        "a cache lacks a revision that it has reached"));
     }
 
     private void onChange(CacheEvent event) {
-        KeyValue before = event.current().isPresent() ? fromEvents.put(event.key(), event.current().get()) : fromEvents.remove(event.key());
-        mischief.check(event.previous().equals(Optional.ofNullable(before)), "a cache's event does not follow the last");
+        KeyValue before = event.current().isPresent()
+                ? fromEvents.put(event.key(), event.current().get())
+                : fromEvents.remove(event.key());
+        mischief.check(
+                event.previous().equals(Optional.ofNullable(before)), "a cache's event does not follow the last");
         long version = before == null ? 0 : before.getVersion();
-        mischief.check(event.isMerged() || event.current().stream().allMatch(entry -> entry.getVersion() == version + 1), "a cache's events have a gap");
+        mischief.check(
+                event.isMerged() || event.current().stream().allMatch(entry -> entry.getVersion() == version + 1),
+                "a cache's events have a gap");
         mischief.misbehave();
     }
 
@@ -148,10 +169,14 @@ final class RecipeCallers {
     }
 
     void verify() {
-        mischief.eventually("the registration has its value", () -> direct.get(key).join().map(KeyValue::getValue).equals(Optional.of(Keys.of(registered))));
+        mischief.eventually(
+                "the registration has its value",
+                () -> direct.get(key).join().map(KeyValue::getValue).equals(Optional.of(Keys.of(registered))));
         mischief.eventually("the cache and its events equal the store", () -> {
             List<KeyValue> stored = BasicCallers.stored(direct, "data/");
-            return cache.isFollowing() && cache.entries().equals(stored) && List.copyOf(fromEvents.values()).equals(stored);
+            return cache.isFollowing()
+                    && cache.entries().equals(stored)
+                    && List.copyOf(fromEvents.values()).equals(stored);
         });
         leadership.close();
         mischief.eventually("each leader is told of its loss", working::isEmpty);

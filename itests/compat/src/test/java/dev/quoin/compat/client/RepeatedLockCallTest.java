@@ -34,8 +34,11 @@ final class RepeatedLockCallTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        cluster = Cluster.of(directory, Collections.nCopies(2, Server.Kind.QUOIN), Server::embedded).start();
-        clients = cluster.members().stream().map(member -> Client.builder().endpoints(member.endpoint()).build()).toList();
+        cluster = Cluster.of(directory, Collections.nCopies(2, Server.Kind.QUOIN), Server::embedded)
+                .start();
+        clients = cluster.members().stream()
+                .map(member -> Client.builder().endpoints(member.endpoint()).build())
+                .toList();
     }
 
     @AfterAll
@@ -49,7 +52,13 @@ final class RepeatedLockCallTest {
     }
 
     private CompletableFuture<LockResponse> lock(int member, long lease) {
-        return clients.get(member).call(LockGrpc.getLockMethod(), LockRequest.newBuilder().setName(Keys.of(name)).setLease(lease).build());
+        return clients.get(member)
+                .call(
+                        LockGrpc.getLockMethod(),
+                        LockRequest.newBuilder()
+                                .setName(Keys.of(name))
+                                .setLease(lease)
+                                .build());
     }
 
     private long version(long lease) {
@@ -74,7 +83,9 @@ final class RepeatedLockCallTest {
             released.join();
             second.join();
             clients.get(round % 2).put("after the clean-up", "").join();
-            assertThat(clients.get(0).delete(key(lease)).join().getDeleted()).as("the holder's key").isOne();
+            assertThat(clients.get(0).delete(key(lease)).join().getDeleted())
+                    .as("the holder's key")
+                    .isOne();
         }
     }
 

@@ -49,17 +49,19 @@ public final class CallRelay implements ClientInterceptor {
 
         /** Sends the request, and completes with the server's answer, which the caller does not get yet. */
         public CompletableFuture<R> send() {
-            next.start(new Listener<>() {
-                @Override
-                public void onMessage(R message) {
-                    response.complete(message);
-                }
+            next.start(
+                    new Listener<>() {
+                        @Override
+                        public void onMessage(R message) {
+                            response.complete(message);
+                        }
 
-                @Override
-                public void onClose(Status status, Metadata trailers) {
-                    response.completeExceptionally(status.asRuntimeException());
-                }
-            }, new Metadata());
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            response.completeExceptionally(status.asRuntimeException());
+                        }
+                    },
+                    new Metadata());
             next.request(2);
             next.sendMessage(message());
             next.halfClose();
@@ -68,7 +70,8 @@ public final class CallRelay implements ClientInterceptor {
 
         /** Gives the caller the server's answer as soon as there is one. */
         public void reply() {
-            var unused = response.handle((answer, failure) -> failure == null ? told.complete(answer) : told.completeExceptionally(failure));
+            var unused = response.handle(
+                    (answer, failure) -> failure == null ? told.complete(answer) : told.completeExceptionally(failure));
         }
 
         public void pass() {
@@ -82,12 +85,14 @@ public final class CallRelay implements ClientInterceptor {
 
         @Override
         public void start(Listener<R> listener, Metadata headers) {
-            var unused = told.whenCompleteAsync((answer, failure) -> {
-                if (failure == null) {
-                    listener.onMessage(answer);
-                }
-                listener.onClose(failure == null ? Status.OK : Status.fromThrowable(failure), new Metadata());
-            }, executor);
+            var unused = told.whenCompleteAsync(
+                    (answer, failure) -> {
+                        if (failure == null) {
+                            listener.onMessage(answer);
+                        }
+                        listener.onClose(failure == null ? Status.OK : Status.fromThrowable(failure), new Metadata());
+                    },
+                    executor);
         }
 
         @Override

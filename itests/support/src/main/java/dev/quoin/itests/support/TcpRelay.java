@@ -23,14 +23,14 @@ public final class TcpRelay implements AutoCloseable {
         var unused = threads.submit(() -> {
             while (true) {
                 Socket front = listener.accept();
-try {
-                Socket back = new Socket(InetAddress.getLoopbackAddress(), target);
-                sockets.addAll(List.of(front, back));
-                copy(front, back, toServer);
-                copy(back, front, toClient);
-} catch (IOException serverIsDown) {
-front.close();
-}
+                try {
+                    Socket back = new Socket(InetAddress.getLoopbackAddress(), target);
+                    sockets.addAll(List.of(front, back));
+                    copy(front, back, toServer);
+                    copy(back, front, toClient);
+                } catch (IOException serverIsDown) {
+                    front.close();
+                }
             }
         });
     }

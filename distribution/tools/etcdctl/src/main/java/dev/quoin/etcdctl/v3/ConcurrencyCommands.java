@@ -113,7 +113,8 @@ final class ConcurrencyCommands {
             // As in etcd, the program is not stopped.
             owner.onLost(reason -> {
                 if (reason.getCode() != Status.Code.CANCELLED) {
-                    session.terminal.warn("Warning: the lock was lost while the program is running: " + reason.getDescription());
+                    session.terminal.warn(
+                            "Warning: the lock was lost while the program is running: " + reason.getDescription());
                 }
             });
             String revision = Long.toString(held.getHeader().getRevision());
