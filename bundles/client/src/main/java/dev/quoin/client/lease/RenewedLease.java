@@ -7,6 +7,7 @@ import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -187,7 +188,7 @@ public final class RenewedLease {
     private void stop() {
         cancel(expiryCheck);
         cancel(renewal);
-        for (Runnable action : endActions) {
+        for (Runnable action : List.copyOf(endActions)) {
             if (endActions.remove(action)) {
                 transport.loop.execute(action);
             }
