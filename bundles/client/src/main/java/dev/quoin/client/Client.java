@@ -1,7 +1,5 @@
 package dev.quoin.client;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Connection;
@@ -109,7 +107,8 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns a view of this client whose calls, watches and leases pass an interceptor first, for example one that adds a header.
-     * The interceptor must not block. The view shares everything with this client but its streams; closing it does nothing.
+     * The interceptor also runs on the client's own threads, and must not block.
+     * The view shares everything with this client but its streams; closing it does nothing.
      */
     public Client intercept(ClientInterceptor interceptor) {
         Store intercepted = store.intercept(interceptor);
@@ -335,7 +334,7 @@ public final class Client implements AutoCloseable {
      * @since 1.2
      */
     public Mutex mutex(String name, Duration ttl) {
-        return new Mutex(this, target(requireNonNull(name), Leases.checkTtl(ttl), ByteString.EMPTY));
+        return new Mutex(this, target(QueueKeys.checkName(name), Leases.checkTtl(ttl), ByteString.EMPTY));
     }
 
     /**

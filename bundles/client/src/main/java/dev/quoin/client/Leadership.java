@@ -8,6 +8,7 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Transport;
 import dev.quoin.client.lease.Leases;
 import dev.quoin.client.lock.Candidacy;
+import dev.quoin.client.lock.QueueKeys;
 import dev.quoin.client.reconcile.Failures;
 import io.grpc.Status;
 import java.time.Duration;
@@ -38,7 +39,7 @@ public final class Leadership implements AutoCloseable {
         return candidacy.hold().isPresent();
     }
 
-    /** Returns the current leadership with its fencing token, or nothing if this candidate does not lead. */
+    /** Returns the current leadership with its fencing token, or nothing if this candidate does not lead. Releasing it resigns. */
     public Optional<Ownership> ownership() {
         return candidacy.hold().map(hold -> new Ownership(client, hold));
     }
@@ -79,7 +80,7 @@ public final class Leadership implements AutoCloseable {
 
         Builder(Client client, String name) {
             this.client = client;
-            this.name = requireNonNull(name);
+            this.name = QueueKeys.checkName(name);
         }
 
         /** Sets what observers see while this candidate leads, such as its address. It is empty by default. */
@@ -115,7 +116,8 @@ public final class Leadership implements AutoCloseable {
 
         /**
          * Sets what runs after each {@code onGained} when the leadership has ended, for whatever reason. The key is deleted when
-         * both have returned, or expires before. If {@code onGained} ignores its interrupt for a second, or for an eighth of a
+         * both have returned, and is left to expire if that takes longer than the TTL.
+         * If {@code onGained} ignores its interrupt for a second, or for an eighth of a
          * short TTL, this callback runs beside it, and once more when it has returned.
          */
         @CanIgnoreReturnValue

@@ -78,7 +78,7 @@ final class LeadershipTest extends EtcdFixture {
     }
 
     @Test
-    void aTaskThatIgnoresItsInterruptIsToldAndKeepsTheKeyForOneTtl() throws Exception {
+    void aTaskThatIgnoresItsInterruptIsToldAndItsLeaseExpires() throws Exception {
         CompletableFuture<Void> returns = new CompletableFuture<>();
         Leadership stubborn = candidate(client, "a")
                 .ttl(SHORT_TTL)
@@ -91,6 +91,7 @@ final class LeadershipTest extends EtcdFixture {
         candidate(direct, "b").start();
         stubborn.resign();
         expect("a lost", "b gained");
+        assertThat(failures.take().getDescription()).contains("still running");
         returns.complete(null);
         expect("a lost");
         awaitKeys("e/", 2);
@@ -112,5 +113,20 @@ final class LeadershipTest extends EtcdFixture {
         expect("none");
         client.close();
         assertThat(observing).isCompleted();
+    }
+
+    @Test
+    void aLeaderThatReleasesKeepsItsKeyAndLeaseUntilItHasStopped() throws Exception {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        Leadership leadership =
+                candidate(client, "a").ttl(LONG).onLost(stopped::join).start();
+        expect("a gained");
+        Ownership owner = leadership.ownership().orElseThrow();
+        owner.close();
+        assertThat(leadership.isLeader()).isFalse();
+        assertThat(direct.mutex("e").tryLock()).isEmpty();
+        assertThat(owner.lease().isAlive()).isTrue();
+        stopped.complete(null);
+        expect("a gained");
     }
 }

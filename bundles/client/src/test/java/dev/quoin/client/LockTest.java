@@ -114,7 +114,7 @@ final class LockTest extends EtcdFixture {
 
     @Test
     void aHolderIsToldWhenARestoreBringsBackItsPredecessor(@TempDir Path directory) throws Exception {
-        Ownership first = direct.mutex("l", LONG).lock();
+        Ownership first = direct.lock("l", direct.lease(LONG).join()).join();
         CompletableFuture<Ownership> second = client.lock("l", lease);
         awaitKeys("l/", 2);
         String snapshot = directory.resolve("snapshot").toString();

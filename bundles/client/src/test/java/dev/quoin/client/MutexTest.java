@@ -142,4 +142,20 @@ final class MutexTest extends EtcdFixture {
         awaitKeys("m/", 1);
         assertThat(stored("m/").get(0).getKey()).isEqualTo(owner.key());
     }
+
+    @Test
+    void anInterruptedThreadStillReleasesWhenItClosesItsClient() throws Exception {
+        Ownership owner = client.mutex("m", LONG).lock();
+        Thread.currentThread().interrupt();
+        owner.close();
+        client.close();
+        assertThat(Thread.interrupted()).isTrue();
+        awaitKeys("m/", 0);
+    }
+
+    @Test
+    void refusesAnEmptyNameAndATinyTtl() {
+        assertThatThrownBy(() -> client.mutex("")).hasMessageContaining("must not be empty");
+        assertThatThrownBy(() -> client.mutex("m", Duration.ofMillis(10))).hasMessageContaining("one second");
+    }
 }

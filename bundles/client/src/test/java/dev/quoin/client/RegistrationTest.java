@@ -38,7 +38,10 @@ final class RegistrationTest extends EtcdFixture {
         wipe();
         relay.restore();
         awaitValue("1");
+        relay.hang();
         registration.update("2");
+        assertThat(registration.isRegistered()).isFalse();
+        relay.restore();
         assertThat(registration.registered().join()).isEqualTo(awaitValue("2").getModRevision());
         client.close();
         awaitKeys("r", 0);
@@ -65,9 +68,11 @@ final class RegistrationTest extends EtcdFixture {
         Registration second = register(direct, "second");
         assertThat(failures.take().getCode()).isEqualTo(Status.Code.ALREADY_EXISTS);
         assertThat(first.isRegistered()).isFalse();
+        first.update("updated");
+        assertThat(first.registered()).failsWithin(Duration.ofMillis(200));
         assertThat(awaitValue("second").getVersion()).isEqualTo(2);
         second.close();
-        awaitValue("first");
+        awaitValue("updated");
     }
 
     @Test

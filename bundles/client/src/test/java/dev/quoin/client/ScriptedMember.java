@@ -30,6 +30,7 @@ final class ScriptedMember extends Channel {
     ClientBuilder client() {
         ClientBuilder builder = Client.builder().channels(List.of(this));
         builder.settings.checkInterval = Duration.ofHours(1);
+        builder.settings.callerStreams = 0;
         return builder;
     }
 

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +77,8 @@ final class SharedWatchesTest extends EtcdFixture {
         for (int i = 0; i < 4; i++) {
             watch(client.namespace("n/"), "k", versions::add);
         }
+        put("other", "");
+        compact();
         put("large", "x".repeat(200_000));
         put("n/k", "");
         assertThat(ScriptedMember.failure(large.done())).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
@@ -108,5 +116,47 @@ final class SharedWatchesTest extends EtcdFixture {
         } finally {
             etcd.print("--user=root:pw", "auth", "disable");
         }
+    }
+
+    @Test
+    void listenersThatFillTheirPoolDelayNoFutureAndNoLoss() throws Exception {
+        ClientBuilder builder = builder();
+        builder.settings.poolThreads = 2;
+        CompletableFuture<Status> lost = new CompletableFuture<>();
+        try (Client small = builder.build()) {
+            Ownership owner = small.mutex("m").lock();
+            owner.onLost(lost::complete);
+            for (int i = 0; i < 5; i++) {
+                watch(small, "k", version -> {
+                    small.delete(owner.key().toStringUtf8()).join();
+                    lost.join();
+                    versions.add(version);
+                });
+            }
+            put("k", "");
+            Await.until("all listeners", () -> versions.size() == 5);
+        }
+    }
+
+    @Test
+    void anInterceptorSeesTheThreadThatStartsAWatchOrRevokesALease() throws Exception {
+        List<String> onThisThread = new ArrayList<>();
+        Thread caller = Thread.currentThread();
+        Client view = client.intercept(new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                if (Thread.currentThread().equals(caller)) {
+                    onThisThread.add(method.getBareMethodName());
+                }
+                return next.newCall(method, options);
+            }
+        });
+        watch(view, "other", versions::add);
+        watch(view, "k", versions::add);
+        view.lease(LONG).join().revoke().join();
+        put("k", "");
+        assertThat(versions.take()).isOne();
+        assertThat(onThisThread).containsExactly("Watch", "Watch", "LeaseGrant", "LeaseRevoke");
     }
 }

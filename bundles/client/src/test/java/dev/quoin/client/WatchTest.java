@@ -206,6 +206,17 @@ final class WatchTest {
                 .isEqualTo(1000);
     }
 
+    @Test
+    void aMessageThatEndsTheStreamFailsOnlyTheWatchThatCausesItAgain() throws Exception {
+        Watch second = joinStream(0);
+        stream.end(Status.RESOURCE_EXHAUSTED);
+        accept();
+        member.next(WatchGrpc.getWatchMethod()).end(Status.RESOURCE_EXHAUSTED);
+        assertThat(failure(second.done())).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        stream.send(events(11, "a"));
+        awaitReceived(events(11, "a"));
+    }
+
     /** Opens a watch, and returns a second one whose request has arrived on the same stream. */
     private Watch joinStream(long start) throws InterruptedException {
         client.store.connection.settings.watchStreams = 1;

@@ -87,8 +87,13 @@ final class Candidate {
     }
 
     private void warn(Status status) {
-        // A key or lease that is gone is no failure to reach the cluster.
-        if (status.getCode() != Status.Code.NOT_FOUND) {
+        if (status.getCode() == Status.Code.UNKNOWN || status.getCode() == Status.Code.FAILED_PRECONDITION) {
+            LOG.warn(
+                    "the candidate of the singleton group {} has failed: {}",
+                    quotedPrefix,
+                    status.getDescription(),
+                    status.getCause());
+        } else if (status.getCode() != Status.Code.NOT_FOUND) { // A leader logs the loss of its key itself.
             LOG.warn(
                     "cannot reach the singleton group {}, retrying: {} {}",
                     quotedPrefix,

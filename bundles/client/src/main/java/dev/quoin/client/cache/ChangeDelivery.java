@@ -41,7 +41,7 @@ public final class ChangeDelivery implements RangeCache.Observer {
     public ChangeDelivery(Store store, @Nullable Consumer<Change> listener, Failures failures) {
         this.listener = listener;
         this.failures = failures;
-        serial = new SerialExecutor(store.transport::dispatch);
+        serial = new SerialExecutor(store.transport::dispatchToListener);
         bytesMax = BACKLOG_FACTOR * store.connection.settings.backlogBytes;
     }
 

@@ -34,7 +34,7 @@ public final class LeaderObserver implements RangeCache.Observer {
 
     private LeaderObserver(Store store, ByteString prefix, Consumer<Optional<KeyValue>> listener) {
         this.listener = listener;
-        serial = new SerialExecutor(store.transport::dispatch);
+        serial = new SerialExecutor(store.transport::dispatchToListener);
         cache = new RangeCache(store, new Entries(KeyRange.ofPrefix(prefix), Entries.Limit.DEFAULT), true, this);
         done = new Promise<>(cache::close);
     }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,9 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
     /** The keys whose write was refused. They wait apart, so that they hold up no other. */
     private final Set<ByteString> refused = new LinkedHashSet<>();
 
+    /** The calls of {@link #put} that have not reached the event loop. */
+    private final AtomicInteger unseenPuts = new AtomicInteger();
+
     private final DelayedTask retryRefused;
     private final Backoff refusals = new Backoff();
     private final CompletableFuture<Void> revoked = new CompletableFuture<>();
@@ -63,6 +67,9 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
 
         /** Whether the cache is behind that write. */
         boolean awaitsEvent;
+
+        /** Whether another lease has taken the key over. */
+        boolean displaced;
 
         volatile boolean present;
     }
@@ -88,12 +95,14 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
     }
 
     public void put(ByteString key, ByteString value) {
+        unseenPuts.incrementAndGet();
         store.transport.loop.execute(() -> {
             Wanted entry = wanted.computeIfAbsent(key, absent -> new Wanted());
             if (entry.written == 0 || !entry.value.equals(value)) {
                 entry.value = value;
                 writeAgain(key, entry);
             }
+            unseenPuts.decrementAndGet();
         });
     }
 
@@ -125,7 +134,7 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
 
     public boolean isRegistered(ByteString key) {
         Wanted entry = wanted.get(key);
-        return entry != null && entry.present;
+        return entry != null && unseenPuts.get() == 0 && entry.present;
     }
 
     public void close() {
@@ -160,8 +169,10 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
     }
 
     private boolean needsWrite(ByteString key, Wanted entry, @Nullable KeyValue found) {
+        boolean foreign = found != null && found.getLease() != 0 && !isOwn(found.getLease());
+        entry.displaced &= foreign;
         if (entry.written == 0 || lease == null) {
-            return true;
+            return !entry.displaced;
         } else if (entry.awaitsEvent && stored.revision() < entry.written) {
             return false;
         } else if (found != null
@@ -172,7 +183,8 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             return false;
         }
         entry.present = false;
-        if (found != null && found.getLease() != 0 && !isOwn(found.getLease())) {
+        if (foreign) {
+            entry.displaced = true;
             // Two registrations that took a key back from each other would never stop writing.
             failures.report(
                     Status.ALREADY_EXISTS.withDescription("another lease has taken over the key " + KeyRange.quoted(key)

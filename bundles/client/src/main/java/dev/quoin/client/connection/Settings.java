@@ -33,6 +33,11 @@ public final class Settings {
     /** The number of streams that take new watches. Load balancers commonly allow 100 streams on a connection. */
     public int watchStreams = 32;
 
+    /** How many watches of a channel with interceptors have a further stream each, which is opened on the caller's thread. */
+    public int callerStreams = 32;
+
+    public int poolThreads = 4096;
+
     /** The bytes that may wait for one listener. */
     public long backlogBytes = 4 << 20;
 
@@ -61,6 +66,8 @@ public final class Settings {
         copy.checkInterval = checkInterval;
         copy.watchStreams = watchStreams;
         copy.backlogBytes = backlogBytes;
+        copy.callerStreams = callerStreams;
+        copy.poolThreads = poolThreads;
         return copy;
     }
 }

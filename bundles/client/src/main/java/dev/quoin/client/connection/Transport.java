@@ -2,20 +2,17 @@ package dev.quoin.client.connection;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import java.util.Queue;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +22,6 @@ import org.jspecify.annotations.Nullable;
  * application's executor, so both keep working whatever those do.
  */
 public final class Transport implements AutoCloseable {
-    /** With so many callbacks running, the next waits until one of them has returned. */
-    private static final int THREADS_MAX = 4096;
-
-    private static final long RESUBMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final int IDLE_SECONDS = 10;
     private static final int CLOSE_SECONDS_MAX = 1;
 
     private final Settings settings;
@@ -39,36 +31,43 @@ public final class Transport implements AutoCloseable {
         return thread;
     };
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
-    private final ExecutorService pool = new ThreadPoolExecutor(
-            0,
-            THREADS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            threads,
-            (task, full) -> postpone(task));
-    private final Queue<Runnable> postponed = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean resubmitting = new AtomicBoolean();
+
+    // The pools are separate, because listeners wait for futures, and neither may keep a holder from hearing of its
+    // loss.
+    private final BlockingPool listeners;
+    private final BlockingPool futures;
+    private final BlockingPool own;
+
     private final ExecutorService loopThread = new ThreadPoolExecutor(
-            0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads, (task, closed) -> task.run());
+            0,
+            1,
+            BlockingPool.IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            threads,
+            (task, closed) -> task.run());
 
     /** The event loop. After {@link #close} it runs its tasks, still one at a time, on the threads that submit them. */
     public final Executor loop = new SerialExecutor(loopThread);
 
-    private final Executor dispatcher = new SerialExecutor(pool);
+    private final Executor dispatcher;
     private volatile @Nullable Dialer dialer;
 
     public Transport(Settings settings) {
         this.settings = settings;
+        listeners = new BlockingPool(threads, settings.poolThreads);
+        futures = new BlockingPool(threads, settings.poolThreads);
+        own = new BlockingPool(threads, settings.poolThreads);
+        dispatcher = new SerialExecutor(own);
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        timer.setKeepAliveTime(BlockingPool.IDLE_SECONDS, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
     }
 
     public synchronized Channel dial(EndpointAddress address) {
         if (dialer == null) {
-            dialer = new Dialer(settings, threads, pool, pool);
+            dialer = new Dialer(settings, threads, own, own);
         }
         return dialer.dial(address);
     }
@@ -83,14 +82,18 @@ public final class Transport implements AutoCloseable {
     /** Runs application code. After {@link #close} it runs on the calling thread, so that no completion is lost. */
     public void callback(Runnable task) {
         try {
-            (settings.executor == null ? pool : settings.executor).execute(task);
+            (settings.executor == null ? futures : settings.executor).execute(task);
         } catch (RejectedExecutionException e) {
-            pool.execute(task);
+            futures.execute(task);
         }
     }
 
     /** Like {@link #callback}, for the timer and the event loop: the application's executor may block or use its caller's thread. */
     public void dispatch(Runnable task) {
+        dispatch(task, futures);
+    }
+
+    private void dispatch(Runnable task, Executor pool) {
         if (settings.executor == null) {
             pool.execute(task);
         } else {
@@ -98,35 +101,19 @@ public final class Transport implements AutoCloseable {
         }
     }
 
+    /** Like {@link #dispatch}, for a task that calls a listener. */
+    public void dispatchToListener(Runnable task) {
+        dispatch(task, listeners);
+    }
+
+    /** Whether the client opens its channels itself. */
+    public boolean dials() {
+        return dialer != null;
+    }
+
     /** The application's executor is set for each call, because gRPC needs the channel's own in order to connect. */
     CallOptions withCallbacks(CallOptions options) {
-        return settings.executor != null && dialer != null && options.getExecutor() == null
-                ? options.withExecutor(this::callback)
-                : options;
-    }
-
-    private void postpone(Runnable task) {
-        postponed.add(task);
-        if (pool.isShutdown()) {
-            runPostponed();
-        } else if (resubmitting.compareAndSet(false, true)) {
-            var unused = schedule(this::resubmit, RESUBMIT_NANOS);
-        }
-    }
-
-    private void resubmit() {
-        resubmitting.set(false);
-        Runnable task;
-        while (!resubmitting.get() && (task = postponed.poll()) != null) {
-            pool.execute(task);
-        }
-    }
-
-    private void runPostponed() {
-        Runnable task;
-        while ((task = postponed.poll()) != null) {
-            SerialExecutor.runReporting(task);
-        }
+        return dials() && options.getExecutor() == null ? options.withExecutor(this::callback) : options;
     }
 
     /** Runs a task that does not block on the timer; after {@link #close}, on the calling thread. */
@@ -154,7 +141,7 @@ public final class Transport implements AutoCloseable {
 
     /** Runs a task that may block on a thread of the client's own, whatever the executor of the callbacks is. */
     public void runBlocking(Runnable task) {
-        pool.execute(task);
+        own.execute(task);
     }
 
     /** Runs a task that does not block after a delay; never, if the client is closed. */
@@ -177,8 +164,7 @@ public final class Transport implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             loopThread.shutdown();
-            pool.shutdown();
-            runPostponed();
+            List.of(listeners, futures, own).forEach(BlockingPool::close);
         }
     }
 }

@@ -74,7 +74,8 @@ public final class Leases {
     }
 
     public RenewedLease adopt(long id, @Nullable Consumer<LeaseKeepAliveResponse> listener) {
-        RenewedLease lease = create(id, listener == null ? null : new Notifier<>(store.transport::dispatch, listener));
+        RenewedLease lease =
+                create(id, listener == null ? null : new Notifier<>(store.transport::dispatchToListener, listener));
         lease.adopt(store.connection.settings.failoverTimeout);
         return lease;
     }

@@ -13,11 +13,14 @@ final class Revocation extends Reconciler {
     private final LeaseRevokeRequest request;
     private final boolean repeats;
     private final CompletableFuture<LeaseRevokeResponse> firstOutcome = new CompletableFuture<>();
+    private final CompletableFuture<LeaseRevokeResponse> firstCall;
 
     private Revocation(Store store, long id, boolean repeats) {
         super(store);
         request = LeaseRevokeRequest.newBuilder().setID(id).build();
         this.repeats = repeats;
+        // The first attempt passes the interceptors on the caller's thread, like any call of the application.
+        firstCall = send();
     }
 
     static CompletableFuture<LeaseRevokeResponse> start(Store store, long id, boolean repeats) {
@@ -26,10 +29,14 @@ final class Revocation extends Reconciler {
         return revocation.firstOutcome;
     }
 
+    private CompletableFuture<LeaseRevokeResponse> send() {
+        return store.callIdempotent(LeaseGrpc.getLeaseRevokeMethod(), request);
+    }
+
     @Override
     protected void step() {
         await(
-                store.callIdempotent(LeaseGrpc.getLeaseRevokeMethod(), request),
+                firstOutcome.isDone() ? send() : firstCall,
                 response -> {
                     firstOutcome.complete(response);
                     finish();

@@ -59,7 +59,11 @@ public final class Acquisition extends Reconciler implements Claim {
         }
         decided = true;
         // A holder that has lost the lock may still be running, so only its release hastens the lease's end.
-        Calls.onDone(hold.ended, (released, lost) -> hold.lease.close());
+        Calls.onDone(hold.ended, (released, lost) -> {
+            if (lost != null) {
+                hold.lease.close();
+            }
+        });
         Calls.onDone(hold.released, (released, never) -> store.transport.loop.execute(this::dropLease));
         finish();
         claim.granted(hold);

@@ -12,13 +12,14 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Campaigns again and again until it is closed. When a term ends, its lease is no longer renewed, and its key is deleted once the
- * callbacks have returned. So the next leader normally starts after this one has stopped, but waits at most a TTL for that.
+ * Campaigns again and again until it is closed. When a term ends, its key is deleted once the callbacks have returned, so the
+ * next leader starts after this one has stopped. If they have not returned after a TTL, the lease is left to expire.
  */
 public final class Candidacy extends Reconciler implements Claim {
     /** The application's code. */
@@ -82,9 +83,8 @@ public final class Candidacy extends Reconciler implements Claim {
     }
 
     public void close() {
-        Term current = term;
-        boolean inCallback = current != null && current.runsOn(Thread.currentThread());
-        Calls.awaitQuietly(closeAsync(), inCallback ? Duration.ZERO : CLOSE_TIMEOUT);
+        Duration timeout = closeTimeout();
+        Calls.awaitQuietly(closeAsync(), timeout);
     }
 
     @Override
@@ -143,6 +143,7 @@ public final class Candidacy extends Reconciler implements Claim {
         }
         withdraw = null;
         callbacks.failures().recovered();
+        hold.ofCandidacy = true;
         Term begun = new Term(hold, callbacks);
         term = begun;
         Calls.onDone(hold.ended, (resigned, lost) -> submit(() -> end(begun, lost)));
@@ -166,10 +167,21 @@ public final class Candidacy extends Reconciler implements Claim {
         if (lost != null) {
             retrying(reason);
         }
+        Future<?> overdue = store.transport.scheduleOnLoop(
+                () -> {
+                    ended.hold.lease.close();
+                    callbacks
+                            .failures()
+                            .reportEach(Status.FAILED_PRECONDITION.withDescription(
+                                    "onGained or onLost is still running one TTL after the leadership has ended;"
+                                            + " the candidate campaigns again only when it has returned"));
+                },
+                target.ttl().toNanos());
         store.transport.runBlocking(() -> {
             ended.end(Duration.ofNanos(Math.min(PATIENCE_NANOS_MAX, marginNanos / 2)));
-            CompletableFuture<Boolean> release = ended.hold.release();
+            CompletableFuture<Boolean> release = ended.hold.deleteKey();
             store.transport.loop.execute(() -> {
+                overdue.cancel(false);
                 leaving = release;
                 term = null;
                 // The pause grows only for a candidate whose callback fails in every term.
@@ -192,7 +204,8 @@ public final class Candidacy extends Reconciler implements Claim {
 
     @Override
     protected Duration closeTimeout() {
-        return CLOSE_TIMEOUT;
+        Term current = term;
+        return current != null && current.runsOn(Thread.currentThread()) ? Duration.ZERO : CLOSE_TIMEOUT;
     }
 
     @Override

@@ -21,6 +21,9 @@ public final class Hold {
     /** Completes after the first attempt to release. */
     final CompletableFuture<Void> released = new CompletableFuture<>();
 
+    /** Whether a {@link Candidacy} deletes the key once its callbacks have returned, so that a release only ends the hold. */
+    volatile boolean ofCandidacy;
+
     private final Consumer<Contender.Deletion> deletions;
 
     Hold(Store store, RenewedLease lease, KeyValue entry, Consumer<Contender.Deletion> deletions) {
@@ -41,6 +44,10 @@ public final class Hold {
 
     /** Has the key deleted, however long that takes. The future has the outcome of the first attempt. */
     public CompletableFuture<Boolean> release() {
+        return ofCandidacy ? CompletableFuture.completedFuture(ended.complete(null)) : deleteKey();
+    }
+
+    CompletableFuture<Boolean> deleteKey() {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         CompletableFuture<Boolean> result = outcome.whenComplete((deleted, failure) -> released.complete(null));
         ended.complete(null);

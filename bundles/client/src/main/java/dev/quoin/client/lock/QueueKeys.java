@@ -17,6 +17,14 @@ public record QueueKeys(ByteString prefix) {
         return new QueueKeys(ByteString.copyFromUtf8(name + "/"));
     }
 
+    /** With an empty name, every key that begins with a slash would count as a participant. */
+    public static String checkName(String name) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name of a lock or election must not be empty");
+        }
+        return name;
+    }
+
     ByteString keyOf(RenewedLease lease) {
         return prefix.concat(ByteString.copyFromUtf8(Long.toString(lease.id(), 16)));
     }

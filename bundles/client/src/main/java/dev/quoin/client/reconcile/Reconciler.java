@@ -42,6 +42,7 @@ public abstract class Reconciler {
         finish();
     }
 
+    /** This is called on the thread that closes the client. */
     protected Duration closeTimeout() {
         return Duration.ofSeconds(1);
     }

@@ -1,15 +1,16 @@
 package dev.quoin.client.reconcile;
 
-import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Transport;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The running reconcilers of a client, which get a short time to clean up when it is closed. Thread-safe. */
 final class Reconcilers {
@@ -59,37 +60,51 @@ final class Reconcilers {
         }
         // What the caller has submitted before, such as a release, comes first.
         onLoop(Reconcilers::tell);
-        awaitCleanUp();
+        synchronized (this) {
+            await(() -> running.stream().map(Reconciler::closeTimeout));
+            closed = true;
+        }
         onLoop(Reconciler::finish);
     }
 
     private void onLoop(Consumer<Reconciler> action) {
-        Calls.awaitQuietly(
-                CompletableFuture.runAsync(() -> snapshot().forEach(action), transport.loop), Duration.ofSeconds(1));
+        AtomicBoolean done = new AtomicBoolean();
+        transport.loop.execute(() -> {
+            snapshot().forEach(action);
+            synchronized (this) {
+                done.set(true);
+                notifyAll();
+            }
+        });
+        await(() -> done.get() ? Stream.empty() : Stream.of(Duration.ofSeconds(1)));
     }
 
     private synchronized List<Reconciler> snapshot() {
         return List.copyOf(running);
     }
 
-    private synchronized void awaitCleanUp() {
+    /**
+     * Waits until the time of everything unfinished is over. An interrupt does not end the wait, because a worker that was told to
+     * stop typically closes its client on an interrupted thread.
+     */
+    private synchronized void await(Supplier<Stream<Duration>> unfinished) {
         long began = System.nanoTime();
-        try {
-            while (true) {
-                long waited = System.nanoTime() - began;
-                OptionalLong left = running.stream()
-                        .mapToLong(each -> each.closeTimeout().toNanos() - waited)
-                        .filter(nanos -> nanos > 0)
-                        .findAny();
-                if (left.isEmpty()) {
-                    return;
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, left.getAsLong());
+        boolean interrupted = false;
+        while (true) {
+            long waited = System.nanoTime() - began;
+            Optional<Duration> limit =
+                    unfinished.get().filter(time -> time.toNanos() > waited).findAny();
+            if (limit.isEmpty()) {
+                break;
             }
-        } catch (InterruptedException e) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, limit.get().toNanos() - waited);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
-        } finally {
-            closed = true;
         }
     }
 }

@@ -39,13 +39,13 @@ public final class WatchDelivery implements Watcher.Sink {
         this.streams = streams;
         this.listener = listener;
         loop = streams.connection.transport.loop;
-        serial = new SerialExecutor(streams.connection.transport::dispatch);
+        serial = new SerialExecutor(streams.connection.transport::dispatchToListener);
         watcher = new Watcher(streams, namespace, request, true, this);
     }
 
     public void start() {
+        streams.startForCaller(watcher);
         streams.connection.onClose(this::close, done);
-        loop.execute(watcher::start);
     }
 
     public void requestProgress() {
@@ -72,7 +72,8 @@ public final class WatchDelivery implements Watcher.Sink {
             charge(bytesOf(response));
         }
         serial.execute(this::deliverNext);
-        if (behind) {
+        // On older servers the answer to a progress request can overtake events, which a pause here would skip.
+        if (behind && response.getWatchId() != Watcher.NO_ID) {
             watcher.pause();
             serial.execute(() -> loop.execute(watcher::resume));
         }

@@ -8,7 +8,6 @@ import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -39,7 +38,7 @@ final class WatchStream {
     private final Map<Long, Watcher> created = new LinkedHashMap<>();
     private final Set<Watcher> unsent = new LinkedHashSet<>();
     private final DelayedTask progressOverdue;
-    private @Nullable ClientCall<WatchRequest, WatchResponse> call;
+    private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
 
     /** The watcher whose creation is unanswered, or null if that one has left. */
     private @Nullable Watcher creating;
@@ -48,6 +47,7 @@ final class WatchStream {
     @Nullable
     WatchStream refusedBy;
 
+    private Runnable onEnd = () -> {};
     private boolean awaitsCreation;
     private long creations;
     private int progressRepeats;
@@ -113,12 +113,22 @@ final class WatchStream {
         }
     }
 
+    /** Opens the call before the stream is handed to the event loop. The action runs when the stream has ended. */
+    void openOnCallersThread(Runnable action) {
+        onEnd = action;
+        var unused = open();
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
     private ClientCall<WatchRequest, WatchResponse> open() {
         Executor loop = streams.connection.transport.loop;
         ClientCall<WatchRequest, WatchResponse> opened = Calls.detached(
                 streams.channel,
                 WatchGrpc.getWatchMethod(),
-                CallOptions.DEFAULT.withExecutor(loop).withOption(Calls.IDEMPOTENT, true));
+                streams.options.withExecutor(loop).withOption(Calls.IDEMPOTENT, true));
         Metadata headers = new Metadata();
         if (endpoints.size() > 1) {
             headers.put(Calls.REQUIRE_LEADER, "true"); // A partitioned member then ends the stream.
@@ -159,6 +169,9 @@ final class WatchStream {
             onCreation(response, canceled);
         } else if (watcher != null && canceled) {
             streams.canceled(this, watcher, response, false);
+        } else if (watcher != null && response.getSerializedSize() > streams.receiveBytesMax) {
+            watcher.fail(Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size "
+                    + streams.receiveBytesMax + ": " + response.getSerializedSize()));
         } else if (watcher != null && !response.getCreated()) {
             watcher.received(response);
         } else if (response.getWatchId() == Watcher.NO_ID && canceled) {
@@ -231,6 +244,7 @@ final class WatchStream {
             return;
         }
         ended = true;
+        onEnd.run();
         progressOverdue.cancel();
         List<Watcher> watchers = new ArrayList<>(created.values());
         if (creating != null) {

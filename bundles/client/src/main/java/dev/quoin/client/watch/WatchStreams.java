@@ -6,6 +6,7 @@ import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.connection.Tokens;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -28,6 +30,11 @@ public final class WatchStreams {
     /** A supplier is asked once a second, so a watch that has worked waits at least five minutes for a valid token. */
     private static final int SUPPLIED_RENEWALS_MAX = 300;
 
+    /** The transport ends a whole stream at its limit, so up to this size a smaller limit is applied to each watcher instead. */
+    private static final int STREAM_MESSAGE_BYTES = 64 << 20;
+
+    final CallOptions options;
+    final int receiveBytesMax;
     final Connection connection;
     final Channel channel;
     final RevisionCheck revisions;
@@ -45,12 +52,47 @@ public final class WatchStreams {
     private final List<WatchStream> shared = new ArrayList<>();
 
     private final DelayedTask reopening;
+    private final Semaphore callerStreams;
 
     public WatchStreams(Connection connection, Channel channel) {
         this.connection = connection;
         this.channel = channel;
+        boolean dials = connection.transport.dials();
+        receiveBytesMax = dials ? connection.settings.maxReceiveBytes : Integer.MAX_VALUE;
+        options = dials
+                ? CallOptions.DEFAULT.withMaxInboundMessageSize(Math.max(receiveBytesMax, STREAM_MESSAGE_BYTES))
+                : CallOptions.DEFAULT;
+        callerStreams =
+                new Semaphore(dials && channel.equals(connection.channel) ? 0 : connection.settings.callerStreams);
         revisions = new RevisionCheck(connection, channel, all);
         reopening = new DelayedTask(connection.transport, this::assign);
+    }
+
+    /**
+     * Starts a watcher of the application, from the caller's thread. An interceptor may take its headers from that thread, so the
+     * first watchers of a channel that can have interceptors open their streams there, and share them with no other.
+     */
+    void startForCaller(Watcher watcher) {
+        if (connection.endpoints.isClosed() || !callerStreams.tryAcquire()) {
+            connection.transport.loop.execute(watcher::start);
+            return;
+        }
+        WatchStream stream = new WatchStream(this);
+        try {
+            stream.openOnCallersThread(callerStreams::release);
+        } catch (Throwable e) {
+            callerStreams.release();
+            throw e;
+        }
+        connection.transport.loop.execute(() -> {
+            if (stream.hasEnded()) {
+                watcher.start();
+            } else {
+                all.add(watcher);
+                revisions.watchersChanged();
+                stream.add(watcher);
+            }
+        });
     }
 
     void add(Watcher watcher) {

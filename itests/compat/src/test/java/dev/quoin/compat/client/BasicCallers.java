@@ -28,7 +28,9 @@ final class BasicCallers {
         for (int i = 0; i < 2; i++) {
             // The lease outlives the run, so that only the client can remove a key.
             Lease lease = client.lease(Duration.ofHours(1)).join();
-            mischief.caller(() -> contend(lease));
+            for (String lock : List.of("shared", "pair-a" + i, "pair-b" + i, "pair-c" + i)) {
+                mischief.caller(() -> contend(lock, lease));
+            }
         }
         mischief.caller(this::changeWatches);
         this.client.mirror(
@@ -40,14 +42,14 @@ final class BasicCallers {
                 failure -> mischief.misbehave());
     }
 
-    private void contend(Lease lease) {
-        String name = mischief.prefix + "locks/shared";
+    private void contend(String lock, Lease lease) {
+        String name = mischief.prefix + "locks/" + lock;
         mischief.impatiently(
                         mischief.oneIn(2)
                                 ? client.lock(name, lease)
                                 : client.election(name).campaign(lease, Keys.of("v")))
                 .ifPresent(owner -> {
-                    mischief.workUnder("shared", lease::isAlive);
+                    mischief.workUnder(lock, lease::isAlive);
                     CompletableFuture<Boolean> released = owner.release();
                     if (mischief.oneIn(3)) {
                         released.cancel(true);

@@ -157,7 +157,7 @@ final class Mischief implements AutoCloseable {
     void workUnder(String lock, BooleanSupplier holds) {
         AtomicBoolean running = new AtomicBoolean(true);
         enter(lock, () -> running.get() && holds.getAsBoolean());
-        pause(millis() / 2);
+        pause(oneIn(3) ? 600 : millis() / 2);
         running.set(false);
     }
 
