@@ -25,10 +25,11 @@ final class BasicCallers {
         this.mischief = mischief;
         this.client = mischief.unreliable(client);
         this.direct = direct;
+        String own = "client-" + mischief.count("clients").incrementAndGet();
         for (int i = 0; i < 2; i++) {
             // The lease outlives the run, so that only the client can remove a key.
             Lease lease = client.lease(Duration.ofHours(1)).join();
-            for (String lock : List.of("shared", "pair-a" + i, "pair-b" + i, "pair-c" + i)) {
+            for (String lock : List.of("shared", "pair-" + i, own + "-a", own + "-b")) {
                 mischief.caller(() -> contend(lock, lease));
             }
         }
