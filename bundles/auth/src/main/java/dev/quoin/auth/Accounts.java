@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.auth.AuthState;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.authpb.Role;
 import dev.quoin.rpc.authpb.User;
@@ -20,12 +21,15 @@ final class Accounts implements AuthState {
     /** The order of the names' UTF-8 bytes, which is how etcd sorts them. */
     static final Comparator<String> NAME_ORDER = (a, b) -> Arrays.compareUnsigned(a.getBytes(UTF_8), b.getBytes(UTF_8));
 
+    private static final long USER_CACHE_BYTES = MemberJvm.heapBytes() / 64;
+
     private final boolean enabled;
     private final long revision;
     private final Map<String, User> users;
     private final Map<String, Role> roles;
     private final long heapBytes;
     private final Map<String, KeyPermissions> merged = new ConcurrentHashMap<>();
+    private final UserPermissions ofUsers = new UserPermissions(USER_CACHE_BYTES, this::permissions);
 
     /** The maps must not be changed afterwards. */
     Accounts(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles, long heapBytes) {
@@ -78,12 +82,12 @@ final class Accounts implements AuthState {
 
     @Override
     public boolean mayRead(String user, ByteString key, ByteString rangeEnd) {
-        return KeyPermissions.coverRead(permissions(user), key, rangeEnd);
+        return KeyPermissions.coverRead(ofUsers.of(user), key, rangeEnd);
     }
 
     @Override
     public boolean mayWrite(String user, ByteString key, ByteString rangeEnd) {
-        return KeyPermissions.coverWrite(permissions(user), key, rangeEnd);
+        return KeyPermissions.coverWrite(ofUsers.of(user), key, rangeEnd);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that the permissions of a role cover. Adjacent and overlapping permissions add up. Immutable. */
@@ -27,8 +28,24 @@ final class KeyPermissions {
     private final NavigableMap<ByteString, Span> writable;
 
     KeyPermissions(List<Permission> permissions) {
-        readable = merge(permissions, Permission.Type.READ);
-        writable = merge(permissions, Permission.Type.WRITE);
+        this(spans(permissions, Permission.Type.READ), spans(permissions, Permission.Type.WRITE));
+    }
+
+    private KeyPermissions(Stream<Span> readable, Stream<Span> writable) {
+        this.readable = merge(readable);
+        this.writable = merge(writable);
+    }
+
+    /** Returns the keys that several roles cover together. */
+    static KeyPermissions union(List<KeyPermissions> roles) {
+        return new KeyPermissions(
+                roles.stream().flatMap(role -> role.readable.values().stream()),
+                roles.stream().flatMap(role -> role.writable.values().stream()));
+    }
+
+    /** Returns the number of readable ranges plus that of writable ones. */
+    int rangeCount() {
+        return readable.size() + writable.size();
     }
 
     /** Whether the roles together cover reading a range. */
@@ -80,13 +97,16 @@ final class KeyPermissions {
         return false;
     }
 
-    private static NavigableMap<ByteString, Span> merge(List<Permission> permissions, Permission.Type access) {
-        List<Span> sorted = permissions.stream()
+    private static Stream<Span> spans(List<Permission> permissions, Permission.Type access) {
+        return permissions.stream()
                 .filter(one -> one.getPermType() == access || one.getPermType() == Permission.Type.READWRITE)
                 .filter(KeyPermissions::isValid)
-                .map(KeyPermissions::span)
-                .sorted(Comparator.comparing(Span::first, KEY_ORDER))
-                .toList();
+                .map(KeyPermissions::span);
+    }
+
+    private static NavigableMap<ByteString, Span> merge(Stream<Span> spans) {
+        List<Span> sorted =
+                spans.sorted(Comparator.comparing(Span::first, KEY_ORDER)).toList();
         NavigableMap<ByteString, Span> disjoint = new TreeMap<>(KEY_ORDER);
         for (Span next : sorted) {
             Span last = disjoint.isEmpty() ? null : disjoint.lastEntry().getValue();

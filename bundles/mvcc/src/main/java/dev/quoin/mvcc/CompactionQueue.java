@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +32,14 @@ final class CompactionQueue implements AutoCloseable {
      */
     private static final long READ_REST_MILLIS = 1;
 
+    /** How often a compaction that waits for watchers or readers asks again. */
+    private static final long POLL_MILLIS = 20;
+
     private final Compactor compactor;
     private final @Nullable Hashing hashing;
     private final CompactionHashes hashes;
     private final Pins pins;
+    private final LongPredicate neededByWatchers;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition stop = lock.newCondition();
     private @Nullable Compaction waiting;
@@ -42,7 +47,7 @@ final class CompactionQueue implements AutoCloseable {
     private volatile boolean stopping;
     private boolean running;
 
-    /** The compaction that is next and waits for readers; used by the worker, and by {@link #close} after its end. */
+    /** The compaction that is next and waits for watchers or readers; used by the worker, and by {@link #close} after its end. */
     private @Nullable Compaction held;
 
     /** Number of records read for hashes. Only the worker uses it. */
@@ -71,9 +76,16 @@ final class CompactionQueue implements AutoCloseable {
     /**
      * @param hashing computes a compaction's hash before anything is deleted; null disables hashing
      * @param hashes receives the hash when the compaction has finished
+     * @param neededByWatchers whether the compaction at a revision must wait for watchers that are behind
      */
     CompactionQueue(
-            Compactor compactor, @Nullable Hashing hashing, CompactionHashes hashes, Pins pins, Workers workers) {
+            Compactor compactor,
+            @Nullable Hashing hashing,
+            CompactionHashes hashes,
+            Pins pins,
+            LongPredicate neededByWatchers,
+            Workers workers) {
+        this.neededByWatchers = neededByWatchers;
         this.pins = pins;
         this.compactor = compactor;
         this.hashing = hashing;
@@ -120,7 +132,8 @@ final class CompactionQueue implements AutoCloseable {
         if (next == null) {
             return false;
         }
-        if (!pins.admits(next.revision, worker::wake)) {
+        if (neededByWatchers.test(next.revision) || !pins.admits(next.revision, worker::wake)) {
+            worker.wakeAfter(POLL_MILLIS);
             held = next;
             return false;
         }

@@ -6,8 +6,12 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Clock;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.MvccOptions;
+import dev.quoin.mvcc.index.ForgottenRevisions;
+import dev.quoin.mvcc.index.KeyHistory;
 import dev.quoin.mvcc.index.KeyIndex;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * store, and writes down that it is finished together with the last of them.
  *
  * <p>The index knows of every record that is stored, so the store need not be read. Records are deleted in the order of
- * their revisions, and those of one key in one pass: a deletion's record never goes before the puts that it ended, which
+ * their revisions, and those of one key from the oldest on: a deletion's record never goes before the puts that it ended, which
  * would come back to life if the process died in between.
  */
 final class Compactor {
@@ -29,13 +33,14 @@ final class Compactor {
     private static final Logger LOGGER = LoggerFactory.getLogger(Compactor.class);
 
     /** Revisions after which a pass over the index pauses to have their records deleted. */
-    private static final int FORGOTTEN_MAX = 100_000;
+    private static final Threshold FORGOTTEN_MAX = Threshold.count("compaction-pass", 100_000);
 
     private static final Comparator<RevisionKey> BY_REVISION =
             Comparator.comparingLong(RevisionKey::main).thenComparingInt(RevisionKey::sub);
 
     private final StateStore store;
     private final KeyIndex index;
+    private final Revisions revisions;
     private final MvccOptions options;
     private final MvccMeters meters;
     private final Clock clock;
@@ -43,9 +48,19 @@ final class Compactor {
     /** Records that the index has forgotten and the store may still hold. After a failure, the next compaction deletes them. */
     private List<RevisionKey> forgotten = new ArrayList<>();
 
-    Compactor(StateStore store, KeyIndex index, MvccOptions options, MvccMeters meters, Clock clock) {
+    /** Long histories that the index has forgotten. They are moved to {@link #forgotten} in parts, before the index is read on. */
+    private final ArrayDeque<KeyHistory> histories = new ArrayDeque<>();
+
+    Compactor(
+            StateStore store,
+            KeyIndex index,
+            Revisions revisions,
+            MvccOptions options,
+            MvccMeters meters,
+            Clock clock) {
         this.store = store;
         this.index = index;
+        this.revisions = revisions;
         this.options = options;
         this.meters = meters;
         this.clock = clock;
@@ -64,19 +79,22 @@ final class Compactor {
         store.commit(Durability.BUFFERED);
         long deleted = 0;
         byte[] from = new byte[0];
-        while (from != null) {
+        ForgottenRevisions sink = sink(revision);
+        for (boolean last = false; !last; ) {
             long passBegun = clock.nanos();
-
-            while (from != null && forgotten.size() < FORGOTTEN_MAX) {
-                from = index.compact(
-                        from,
-                        revision,
-                        options.keepTombstoneAtCompaction(),
-                        (main, sub, tombstone) -> forgotten.add(new RevisionKey(main, sub, tombstone)));
+            while (!last && forgotten.size() < FORGOTTEN_MAX.get()) {
+                KeyHistory history = histories.peek();
+                if (history != null) {
+                    history.drainTo(sink, FORGOTTEN_MAX.get() - forgotten.size());
+                    histories.removeIf(drained -> drained.remaining() == 0);
+                } else if (from != null) {
+                    from = index.compact(from, revision, options.keepTombstoneAtCompaction(), sink);
+                }
+                last = from == null && histories.isEmpty();
             }
             meters.indexCompactionPauseMillis.observe(millisSince(passBegun));
             forgotten.sort(BY_REVISION);
-            if (!deleteAll(forgotten, from == null ? revision : 0, stopping, pause)) {
+            if (!deleteAll(forgotten, last ? revision : 0, stopping, pause)) {
                 return false;
             }
             deleted += forgotten.size();
@@ -84,6 +102,23 @@ final class Compactor {
         }
         finished(revision, deleted, begun);
         return true;
+    }
+
+    private ForgottenRevisions sink(long revision) {
+        return new ForgottenRevisions() {
+            @Override
+            public void add(long main, int sub, boolean tombstone) {
+                if (main == revision) {
+                    revisions.incomplete = revision;
+                }
+                forgotten.add(new RevisionKey(main, sub, tombstone));
+            }
+
+            @Override
+            public void addAll(KeyHistory history) {
+                histories.add(history);
+            }
+        };
     }
 
     /** @param finishedRevision the compaction's revision if these are its last records, and otherwise 0 */

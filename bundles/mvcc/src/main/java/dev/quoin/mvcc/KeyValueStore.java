@@ -124,18 +124,20 @@ final class KeyValueStore implements MvccStore {
         meters.observe(meterSource, revisions, index, store);
         RevisionValues values = new RevisionValues(store, recent, reread);
         HistoryHash hash = new HistoryHash(revisions, index, store, options.keepTombstoneAtCompaction());
+        StoredHistory history = new StoredHistory(revisions, index, values, store);
+        WatchHub hub = new WatchHub(history, meterSource, clock::nanos);
         CompactionHashes hashes = new CompactionHashes();
         CompactionQueue compactions = new CompactionQueue(
-                new Compactor(store, index, options, meters, clock),
+                new Compactor(store, index, revisions, options, meters, clock),
                 options.hashCompactions() ? hash::hashCompaction : null,
                 hashes,
                 new Pins(revisions, clock),
+                hub::delaysCompaction,
                 workers);
         if (unfinished > 0) {
             compactions.resume(unfinished);
         }
-        StoredHistory history = new StoredHistory(revisions, index, values, store);
-        WatchHub hub = new WatchHub(history, meterSource, clock::nanos);
+
         hub.start(workers);
         return new KeyValueStore(
                 revisions, index, leases, values, history, hash, compactions, hashes, store, hub, meters);

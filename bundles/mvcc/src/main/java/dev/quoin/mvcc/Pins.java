@@ -57,10 +57,6 @@ final class Pins {
         if (revision < revisions.reclaimed) {
             throw new CompactedException();
         }
-        if (revision < revisions.compacted) {
-            // The compaction has no timer of its own.
-            wake();
-        }
     }
 
     /**

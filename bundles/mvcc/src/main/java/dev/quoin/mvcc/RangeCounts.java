@@ -1,5 +1,6 @@
 package dev.quoin.mvcc;
 
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.mvcc.index.KeyIndex;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeCounts {
     /** Smaller counts are not remembered. */
-    static final int KEYS_MIN = 256;
+    static final Threshold KEYS_MIN = Threshold.count("remembered-count", 256);
 
     private static final int SLOTS = 61;
     private static final int BOUNDS_BYTES_MAX = 4 << 10;
@@ -47,7 +48,7 @@ final class RangeCounts {
         long keys =
                 known == null ? index.count(from, end, revision) : known.keys - index.count(known.from, from, revision);
         pins.verify(revision);
-        if (keys >= KEYS_MIN && from.length + (end == null ? 0 : end.length) <= BOUNDS_BYTES_MAX) {
+        if (keys >= KEYS_MIN.get() && from.length + (end == null ? 0 : end.length) <= BOUNDS_BYTES_MAX) {
             recent.set(slot, new Counted(from, end, revision, keys));
         } else if (known != null) {
             recent.set(slot, null);

@@ -77,6 +77,7 @@ final class Recovery {
         // The newest records may have been deletions that a compaction removed; revisions must not be used twice.
         revisions.current = Math.max(newest, Math.max(finished, scheduled));
         revisions.compacted = Math.max(finished, scheduled);
+        revisions.reclaimed = revisions.compacted;
         LOGGER.info("kvstore restored at revision {}, compacted to {}", revisions.current, revisions.compacted);
         return scheduled > finished ? scheduled : 0;
     }

@@ -52,7 +52,7 @@ final class RevisionValues {
             unstored = null;
         }
         Unstored before = unstored;
-        return new Changes(main, store, before == null ? Changes.DELETION_BYTES_MAX : before.changes.bytesLeft());
+        return new Changes(main, store, before == null ? Changes.DELETION_BYTES_MAX.get() : before.changes.bytesLeft());
     }
 
     /** Keeps the record of a change. */
@@ -119,6 +119,12 @@ final class RevisionValues {
             }
         }
         return null;
+    }
+
+    /** Returns the first published revision that the store may not show yet, or the greatest long if it shows all. */
+    long firstUnstored() {
+        Unstored txn = unstored;
+        return txn == null ? Long.MAX_VALUE : txn.oldest;
     }
 
     /** Returns the size of the cache of records that were read from the store. */

@@ -9,8 +9,11 @@ final class Revisions {
     /** Main revision of the last compaction, or -1. */
     volatile long compacted = -1;
 
-    /** Revision of the last compaction that has begun to delete, or -1. Pinned ranges hold it below {@link #compacted}. */
+    /** Revision of the last compaction that has begun to delete, or -1. Pinned ranges and watchers hold it below {@link #compacted}. */
     volatile long reclaimed = -1;
+
+    /** Revision of the last compaction that deletes records of that very revision, or -1. It is set before they are deleted. */
+    volatile long incomplete = -1;
 
     /** Whether the key index was released, so that no revision can be read any more. */
     volatile boolean released;

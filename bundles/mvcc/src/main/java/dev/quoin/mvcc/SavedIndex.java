@@ -4,6 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.CorruptRecordException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.IndexImage;
 import dev.quoin.mvcc.index.IndexBlock;
 import dev.quoin.mvcc.index.KeyIndex;
@@ -17,12 +18,16 @@ import java.util.zip.CRC32C;
 /** An index as of one revision, written leaf by leaf beside its writer. The format is in {@code formats/key-index.md}. */
 final class SavedIndex implements IndexImage {
 
-    static final byte[] MAGIC = "quoin-index-3\n".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] MAGIC = "quoin-index-4\n".getBytes(StandardCharsets.US_ASCII);
+
+    /** The format of release 1.1.0, which differs only in that no history is split into parts. */
+    static final byte[] MAGIC_3 = "quoin-index-3\n".getBytes(StandardCharsets.US_ASCII);
+
     static final int HEAD_BYTES = MAGIC.length + 2 * Long.BYTES;
     static final int BLOCK_HEAD_BYTES = 3 * Integer.BYTES;
 
-    /** A block is closed after the leaf with which it reaches this size. */
-    private static final int BLOCK_BYTES = 128 << 10;
+    /** A block is closed after the leaf or the part of a history with which it reaches this size. */
+    private static final Threshold BLOCK_BYTES = Threshold.bytes("index-block", 128 << 10);
 
     private final KeyIndex index;
     private final Revisions revisions;
@@ -51,10 +56,17 @@ final class SavedIndex implements IndexImage {
         write(target, head);
         IndexBlock block = new IndexBlock();
         byte[] from = new byte[0];
-        while (finished && from != null && revisions.compacted == compacted) {
-            while (from != null && block.size() < BLOCK_BYTES) {
+        while (finished && (from != null || block.hasUnfinishedLeaf()) && revisions.compacted == compacted) {
+            if (from == null || block.hasUnfinishedLeaf()) {
+                block.continueLeaf();
+            } else {
                 from = index.save(from, revision, this::past, block);
             }
+            if (block.size() >= BLOCK_BYTES.get()) {
+                writeAndClear(target, block);
+            }
+        }
+        if (block.size() > 0) {
             writeAndClear(target, block);
         }
         // An empty block ends the sequence.

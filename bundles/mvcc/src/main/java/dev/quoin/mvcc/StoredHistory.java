@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.mvcc.index.KeyIndex;
 import dev.quoin.mvcc.index.KeyRevision;
 import dev.quoin.mvcc.values.ValueRing;
@@ -24,7 +25,7 @@ final class StoredHistory implements History {
     private static final Logger LOGGER = LoggerFactory.getLogger(StoredHistory.class);
 
     /** A revision that takes more heap than this is read from the store, one record at a time. */
-    private static final long FROM_RING_BYTES_MAX = 4 << 20;
+    private static final Threshold FROM_RING_BYTES_MAX = Threshold.bytes("revision-from-cache", 4 << 20);
 
     private static final int EVENT_BYTES = 160;
 
@@ -48,6 +49,16 @@ final class StoredHistory implements History {
     @Override
     public long compactRevision() {
         return revisions.compacted;
+    }
+
+    @Override
+    public long reclaimedRevision() {
+        return revisions.reclaimed;
+    }
+
+    @Override
+    public boolean isIncomplete(long revision) {
+        return revision == revisions.incomplete;
     }
 
     @Override
@@ -82,7 +93,7 @@ final class StoredHistory implements History {
         // The ring may lose a record at any time, so that nothing is added until all are at hand.
         List<Event> events = new ArrayList<>(1);
         long bytes = 0;
-        for (int sub = 0; bytes < FROM_RING_BYTES_MAX; sub++) {
+        for (int sub = 0; bytes < FROM_RING_BYTES_MAX.get(); sub++) {
             ValueRing.Copy copy = values.recent(main, sub);
             if (copy == null) {
                 return false;
@@ -101,7 +112,9 @@ final class StoredHistory implements History {
      * Adds revisions from the store in order, and returns the next revision to read. A missing revision is skipped if a
      * later one is present, because main revisions may have gaps after a restore.
      */
-    private long fromStore(long from, long toRevision, EventBatch eventBatch) throws BackendException {
+    private long fromStore(long from, long wanted, EventBatch eventBatch) throws BackendException {
+        // A revision whose store transaction is still open must not be taken for a missing one.
+        long toRevision = Math.min(wanted, Math.max(from, values.firstUnstored() - 1));
         byte[] first = RevisionKey.encode(from, 0, false);
         byte[] end = RevisionKey.encode(toRevision + 1, 0, false);
         long last = from - 1;
@@ -137,7 +150,7 @@ final class StoredHistory implements History {
 
     @Override
     public @Nullable KeyValue previous(ByteString key, long modRevision) {
-        if (modRevision - 1 < revisions.compacted) {
+        if (modRevision - 1 < revisions.reclaimed) {
             return null;
         }
         KeyRevision found = index.get(key.toByteArray(), modRevision - 1);

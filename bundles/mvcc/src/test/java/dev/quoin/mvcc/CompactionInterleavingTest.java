@@ -83,7 +83,12 @@ class CompactionInterleavingTest {
             TestStores.put(store, mvcc, "a", "v5");
             TestStores.put(store, mvcc, "a", "v6");
             var compactor = new Compactor(
-                    store, mvcc.index, TestStores.options(false), new MvccMeters(Meters.NONE), TestStores.CLOCK);
+                    store,
+                    mvcc.index,
+                    new Revisions(),
+                    TestStores.options(false),
+                    new MvccMeters(Meters.NONE),
+                    TestStores.CLOCK);
             assertThat(compactor.compact(6, () -> false, millis -> false)).isFalse();
             assertThat(compactor.compact(6, () -> true, millis -> true)).isFalse();
             assertThat(store.keys(Bucket.KEY)).containsExactly("5.0", "6.0");
@@ -135,6 +140,9 @@ class CompactionInterleavingTest {
         Workers manual = (name, step) -> {
             steps.put(name, step);
             return new Workers.Worker() {
+                @Override
+                public void wakeAfter(long millis) {}
+
                 @Override
                 public void wake() {}
 

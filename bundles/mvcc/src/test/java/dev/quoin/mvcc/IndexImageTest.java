@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,6 +59,50 @@ final class IndexImageTest {
             }
             assertThat(isUsed(copy, image)).isTrue();
             assertSame(copy, image);
+        }
+    }
+
+    @Test
+    void splitsTheHistoryOfAHotKeyIntoSmallBlocks() throws Exception {
+        try (KeyValueStore origin = TestStores.open(store, true)) {
+            for (int i = 0; i < 30_000; i++) {
+                TestStores.put(store, origin, "hot" + i % 2, "v");
+            }
+            MapStore copy = store.copy();
+            byte[] image;
+            try (BackendSnapshot pinned = store.pin()) {
+                image = write(origin.indexImage(pinned), () -> TestStores.put(store, origin, "hot0", "later"));
+            }
+            ByteBuffer blocks = ByteBuffer.wrap(image);
+            for (int at = SavedIndex.HEAD_BYTES;
+                    at < image.length - 1;
+                    at += SavedIndex.BLOCK_HEAD_BYTES + blocks.getInt(at)) {
+                assertThat(blocks.getInt(at)).isLessThan(140_000);
+            }
+            assertThat(isUsed(copy, image)).isTrue();
+            assertSame(copy, image);
+        }
+    }
+
+    @Test
+    void isReadInFormat3Too() throws Exception {
+        try (KeyValueStore origin = TestStores.open(store, true)) {
+            change(store, origin, new Random(1), 300);
+            byte[] image;
+            try (BackendSnapshot pinned = store.pin()) {
+                image = write(origin.indexImage(pinned), () -> {});
+            }
+            // Without a long history, only the first line differs, and with it the checksums.
+            ByteBuffer blocks = ByteBuffer.wrap(image).put(SavedIndex.MAGIC_3);
+            CRC32C sum = new CRC32C();
+            sum.update(image, 0, SavedIndex.HEAD_BYTES);
+            for (int at = SavedIndex.HEAD_BYTES;
+                    at < image.length - 1;
+                    at += SavedIndex.BLOCK_HEAD_BYTES + blocks.getInt(at)) {
+                sum.update(image, at + SavedIndex.BLOCK_HEAD_BYTES, blocks.getInt(at));
+                blocks.putInt(at + 2 * Integer.BYTES, (int) sum.getValue());
+            }
+            assertThat(isUsed(store.copy(), image)).isTrue();
         }
     }
 

@@ -33,7 +33,7 @@ class PinnedRangeTest {
 
     @Test
     void countsTheRemainingKeysOfEachPageAtItsRevision() throws Exception {
-        int keys = 4 * RangeCounts.KEYS_MIN;
+        int keys = 4 * RangeCounts.KEYS_MIN.get();
         try (KeyValueStore mvcc = TestStores.open(store, false)) {
             for (int i = 0; i < keys; i++) {
                 TestStores.put(store, mvcc, "k" + (1000 + i), "");

@@ -43,7 +43,6 @@ class PinsTest {
         assertThat(pins.admits(5, () -> wakes++)).isFalse();
         now += Pins.WAIT_NANOS_MAX;
         pins.verify(4);
-        assertThat(wakes).isEqualTo(1);
         assertThat(pins.admits(5, () -> wakes++)).isTrue();
         assertThatThrownBy(() -> pins.verify(4)).isInstanceOf(CompactedException.class);
     }

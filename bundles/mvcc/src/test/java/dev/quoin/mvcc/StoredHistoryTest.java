@@ -57,6 +57,20 @@ class StoredHistoryTest {
         }
     }
 
+    @Test
+    void doesNotSkipARevisionThatIsNotStoredYetAfterOneWithoutRecords() throws Exception {
+        try (KeyValueStore mvcc = TestStores.open(store, false)) {
+            StoreTxn storeTxn = store.begin();
+            MvccTxn txn = mvcc.begin(storeTxn);
+            txn.put(bytes("k"), bytes("v"), 0);
+            txn.end();
+            EventBatch batch = new EventBatch(10, 1_000);
+            assertThat(mvcc.history.read(1, 2, batch)).isEqualTo(2);
+            assertThat(batch.events()).hasSize(1);
+            storeTxn.end();
+        }
+    }
+
     private static void change(MvccTxn txn, Random random) {
         ByteString key = bytes("k" + random.nextInt(20));
         if (random.nextInt(3) == 0) {

@@ -155,6 +155,9 @@ class WorkerFailureTest {
         steps.add(step);
         return new Workers.Worker() {
             @Override
+            public void wakeAfter(long millis) {}
+
+            @Override
             public void wake() {}
 
             @Override

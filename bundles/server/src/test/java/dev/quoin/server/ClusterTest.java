@@ -144,18 +144,24 @@ final class ClusterTest {
         long begun = other.putAndWait("w", "0");
         await(() -> away.member.state().keyValues().revision() >= begun);
         List<Long> seen = new CopyOnWriteArrayList<>();
-        WatchStream stream = away.member.state().current().watch(new WatchListener() {
-            @Override
-            public boolean offer(long watchId, WatchEvents events) {
-                events.events().forEach(event -> seen.add(event.getKv().getModRevision()));
-                return true;
-            }
+        WatchStream stream = away.member
+                .state()
+                .current()
+                .watch(
+                        new WatchListener() {
+                            @Override
+                            public boolean offer(long watchId, WatchEvents events) {
+                                events.events()
+                                        .forEach(event -> seen.add(event.getKv().getModRevision()));
+                                return true;
+                            }
 
-            @Override
-            public void compacted(long watchId, long compactRevision) {
-                seen.add(-compactRevision);
-            }
-        });
+                            @Override
+                            public void compacted(long watchId, long compactRevision) {
+                                seen.add(-compactRevision);
+                            }
+                        },
+                        () -> true);
         long id = stream.create(new WatchSpec(0, ByteString.copyFromUtf8("w"), null, 0, false, false, false));
         network.isolate(away.id(), true);
         for (int i = 1; i <= 200; i++) {

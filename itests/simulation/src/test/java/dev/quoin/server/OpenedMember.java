@@ -10,6 +10,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.peer.PeerTransports;
@@ -159,6 +160,11 @@ public final class OpenedMember {
 
     public long applied() {
         return member.state().applied().get();
+    }
+
+    /** The key-value store, which a snapshot replaces. */
+    public MvccStore store() {
+        return member.state().keyValues();
     }
 
     public long revision() {

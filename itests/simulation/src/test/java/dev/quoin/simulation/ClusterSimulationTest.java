@@ -74,10 +74,7 @@ class ClusterSimulationTest {
 
     private void run() {
         for (Long seed = nextSeed(); seed != null && failures.isEmpty(); seed = nextSeed()) {
-            World world = new World(seed, new RaftCores());
-            world.addV2Clients();
-            world.addLateWatcherAndLongLease();
-            world.addDistance();
+            World world = World.complete(seed, new RaftCores());
             try {
                 world.run();
             } catch (Throwable e) {

@@ -86,6 +86,12 @@ enum Fault {
     COMPACTED,
     /** A watcher was canceled as compacted while its request for progress was open. */
     COMPACTED_BEFORE_PROGRESS,
+    /** A compaction was applied while a watcher that had been up to date still lacked a deletion that it covers. */
+    COMPACTED_BEFORE_DELIVERY,
+    /** A response was read in pieces. */
+    RESPONSE_IN_PIECES,
+    /** A watcher got a revision in compressed pieces. */
+    EVENTS_IN_PIECES,
     /** A write got an error that says that it was not applied. */
     WRITE_REFUSED,
     /** A lease's checkpoint was cleared for a renewal. */

@@ -8,11 +8,13 @@ final class Pace {
 
     private static final int HANDOVER_MICROS = 60;
     private static final int SYNC_MICROS = 2_000;
+    private static final int LARGE_READ_MILLIS = 40;
 
     private final Tally tally;
     private final Random random;
     private long syncMicrosMax = SYNC_MICROS;
     private long applyMicrosMax = HANDOVER_MICROS;
+    private boolean slowCatchUp;
 
     Pace(Tally tally, Random random) {
         this.tally = tally;
@@ -29,6 +31,11 @@ final class Pace {
         applyMicrosMax = TimeUnit.MILLISECONDS.toMicros(millis);
     }
 
+    /** Some rounds of catching up watchers take longer than a write, as they do for revisions that really are large. */
+    void slowCatchUp() {
+        slowCatchUp = true;
+    }
+
     boolean slow() {
         return syncMicrosMax > SYNC_MICROS || applyMicrosMax > HANDOVER_MICROS;
     }
@@ -40,6 +47,9 @@ final class Pace {
 
     /** Until an executor that was given something does it. */
     long nanos(String executor) {
+        if (slowCatchUp && executor.equals("quoin-watch-catch-up") && random.nextInt(6) == 0) {
+            return TimeUnit.MILLISECONDS.toNanos(1L + random.nextInt(LARGE_READ_MILLIS));
+        }
         long micros =
                 switch (executor) {
                     case "quoin-wal", "quoin-snapshot" -> syncMicrosMax;

@@ -119,6 +119,7 @@ final class ScheduledExecutors implements MemberExecutors, Workers {
     private final class ScheduledWorker implements Worker {
         private final String name;
         private final BooleanSupplier step;
+        private long steps;
         private boolean scheduled;
         private boolean closed;
 
@@ -135,8 +136,19 @@ final class ScheduledExecutors implements MemberExecutors, Workers {
             }
         }
 
+        @Override
+        public void wakeAfter(long millis) {
+            long asked = steps;
+            scheduler.at(scheduler.now() + clock.trueNanos(TimeUnit.MILLISECONDS.toNanos(millis)), process, () -> {
+                if (steps == asked) {
+                    wake();
+                }
+            });
+        }
+
         private void step() {
             scheduled = false;
+            steps++;
             if (!closed && step.getAsBoolean()) {
                 wake();
             }

@@ -58,12 +58,7 @@ final class SeedSearch {
     /** Builds the world as the test that replays the seed does: {@link MutationTest} or {@link ClusterSimulationTest}. */
     private Violation.@org.jspecify.annotations.Nullable Found run(long seed, Rafts rafts, boolean mutated)
             throws Exception {
-        World world = new World(seed, rafts);
-        if (!mutated) {
-            world.addV2Clients();
-            world.addLateWatcherAndLongLease();
-            world.addDistance();
-        }
+        World world = mutated ? new World(seed, rafts) : World.complete(seed, rafts);
         try {
             world.run();
             return null;

@@ -84,6 +84,28 @@ record Settings(
                 PLENTY_BYTES);
     }
 
+    /** Returns these settings with one level for all members. */
+    Settings at(String level) {
+        return new Settings(
+                initialMembers,
+                machines,
+                clients,
+                keys,
+                troubleMillis,
+                heartbeatMillis,
+                electionMillis,
+                snapshotCount,
+                catchUpEntries,
+                preVote,
+                tickAdvance,
+                messageBytes,
+                durableStores,
+                reconfigures,
+                strictReconfiguration,
+                List.of(level),
+                quotaBytes);
+    }
+
     /** One, or several that follow each other. */
     private static List<String> anyLevels(Random random) {
         int lowest = random.nextInt(LEVELS.size());

@@ -38,6 +38,8 @@ enum Violation {
     REVISIONS,
     /** A watcher missed, repeated or reordered a revision, or sees another than others. */
     WATCH,
+    /** A range or a deletion returned other key-values than were written. */
+    WRONG_RESPONSE,
     /** A progress notification passed an event or a cancellation that its watcher was owed. */
     PROGRESS,
     /** A write was applied though its error said that it was not. */

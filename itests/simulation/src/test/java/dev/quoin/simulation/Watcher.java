@@ -110,6 +110,11 @@ final class Watcher {
             listener.mine = opened;
             ByteString all = ByteString.copyFrom(new byte[] {0});
             long from = Math.max(2, world.watched().last(name) + 1);
+            if (!world.settings().keepsDeletionAtCompaction()
+                    && from == machine.member().store().compactRevision()) {
+                // As in etcd 3.4, a new watcher may start at the compacted revision, whose deletions are gone.
+                world.watched().skipped(name, from++);
+            }
             opened.create(new WatchSpec(0, all, ByteString.EMPTY, from, false, false, false));
             opened.requestProgress(WHOLE_STREAM);
         } catch (MemberException e) {

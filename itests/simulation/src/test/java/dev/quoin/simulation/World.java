@@ -47,6 +47,7 @@ final class World {
     private @Nullable V2Workload v2;
     private boolean peace;
     private long numbers;
+    private long thresholdSeed;
     private @Nullable AssertionError failure;
 
     World(long seed, Rafts rafts) {
@@ -75,6 +76,23 @@ final class World {
         this.operator =
                 new Operator(this, machines.subList(0, settings.initialMembers()), new Random(random.nextLong()));
         this.nemesis = new Nemesis(this, new Random(random.nextLong()));
+    }
+
+    /** Returns the world of {@link ClusterSimulationTest}. Even seeds have tiny thresholds, and a quarter of those level 3.7. */
+    static World complete(long seed, Rafts rafts) {
+        World world = new World(
+                seed,
+                rafts,
+                random -> Math.floorMod(seed, 8) == 6 ? Settings.of(random).at("3.7") : Settings.of(random));
+        world.addV2Clients();
+        world.addLateWatcherAndLongLease();
+        world.addDistance();
+        if (seed % 2 == 0) {
+            world.thresholdSeed = seed + 1;
+            world.machines.forEach(machine -> machine.pace().slowCatchUp());
+            new BulkClient(world, new Random(world.random.nextLong())).start();
+        }
+        return world;
     }
 
     /** Adds v2 clients, unless a member may reach a level without the v2 API. Before {@link #run}. */
@@ -116,6 +134,16 @@ final class World {
 
     /** Trouble for a while, then peace, in which everything must become whole again. */
     void run() throws Exception {
+        ThreadThresholds.draw(thresholdSeed);
+        try {
+            runTrouble();
+            end();
+        } finally {
+            ThreadThresholds.draw(0);
+        }
+    }
+
+    private void runTrouble() {
         begin();
         caretaker.start();
         nemesis.start();
@@ -128,7 +156,6 @@ final class World {
                 settings.troubleMillis() + 1,
                 Violation.NOT_WHOLE_IN_TIME,
                 "trouble ends");
-        end();
     }
 
     /** Starts the members and their clients. */
@@ -230,7 +257,7 @@ final class World {
                         .filter(Machine::inService)
                         .allMatch(machine ->
                                 machine.member() != null && machine.member().applied() == last)
-                && watchers.stream().allMatch(watcher -> watched.last(watcher.name()) == revision || revision == 1);
+                && watchers.stream().allMatch(watcher -> watched.last(watcher.name()) >= revision || revision == 1);
     }
 
     private static Raft raft(Machine machine) {

@@ -1,6 +1,6 @@
 /** What a member may use of its JVM, which it shares with an application when it is embedded. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.jvm;
 

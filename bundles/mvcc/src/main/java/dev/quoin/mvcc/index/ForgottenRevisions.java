@@ -9,4 +9,9 @@ public interface ForgottenRevisions {
 
     /** One revision, and whether it is a deletion. */
     void add(long main, int sub, boolean tombstone);
+
+    /** Receives the many revisions of one key. The receiver may keep the cursor, and read it when the index is no longer locked. */
+    default void addAll(KeyHistory history) {
+        history.drainTo(this, history.remaining());
+    }
 }

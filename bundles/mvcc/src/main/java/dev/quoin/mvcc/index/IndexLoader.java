@@ -12,7 +12,7 @@ public final class IndexLoader {
     /** Adds a block. Its bytes are what was saved: they are not checked here. */
     public void add(ByteBuffer block) {
         while (block.hasRemaining()) {
-            leaves.add(IndexBlock.next(block));
+            IndexBlock.readNext(block, leaves);
         }
     }
 

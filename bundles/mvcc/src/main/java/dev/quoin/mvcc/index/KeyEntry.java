@@ -73,7 +73,7 @@ final class KeyEntry {
     long word() {
         int count = olderCount();
         boolean fits = main <= WORD_MAIN_MAX
-                && count <= OlderRevisions.KEY_MAX + (live() ? 0 : 1)
+                && count <= OlderRevisions.KEY_MAX.get() + (live() ? 0 : 1)
                 && (!live() || (version <= ORIGIN_VERSION_MAX && main - created <= ORIGIN_AGE_MAX));
         for (int i = 0; fits && i <= count; i++) {
             fits = tombstone(tagAt(i)) || sub(tagAt(i)) <= WORD_SUB_MAX;
@@ -155,28 +155,21 @@ final class KeyEntry {
                 size);
     }
 
-    /**
-     * Returns the entry as it was at a revision, which is this object if the key has not changed since. Returns null if the
-     * entry has no revision that old.
-     */
-    @Nullable
-    KeyEntry upTo(long revision, StoredPast past) throws BackendException {
-        if (main <= revision) {
-            return this;
-        }
-        int last = lastUpTo(older, revision);
-        if (last < 0) {
-            return null;
-        }
-        KeyEntry then = new KeyEntry();
-        for (int i = 0; i <= last; i++) {
-            then.push(mainAt(i), tagAt(i), sizeAt(i));
-        }
-        if (then.live()) {
-            StoredPast.Origin origin = past.of(then.main, sub(then.tag));
-            then.origin(origin.created(), origin.version());
-        }
-        return then;
+    /** Returns the number of revisions with a main of at most {@code revision}. */
+    int countUpTo(long revision) {
+        return 1 + (main <= revision ? olderCount() : lastUpTo(older, revision));
+    }
+
+    /** Returns a cursor over the oldest revisions, of which there must be at least one. Later changes do not affect it. */
+    KeyHistory oldest(int count) {
+        return new KeyHistory(this, older, count);
+    }
+
+    /** Returns the create revision and version that the key had at position {@code i}. */
+    StoredPast.Origin originAt(int i, StoredPast past) throws BackendException {
+        return i == olderCount() || tombstone(tagAt(i))
+                ? new StoredPast.Origin(created, version)
+                : past.of(mainAt(i), sub(tagAt(i)));
     }
 
     /** Number of revisions but the newest. */
@@ -318,8 +311,10 @@ final class KeyEntry {
         }
         boolean dropLast = tombstone(tagAt(array, last)) && !(keepTombstone && mainAt(array, last) == revision);
         int dropped = dropLast ? last + 1 : last;
-        for (int i = 0; i < dropped; i++) {
-            sink.add(mainAt(array, i), sub(tagAt(array, i)), tombstone(tagAt(array, i)));
+        if (dropped > KeyHistory.SHORT_MAX.get()) {
+            sink.addAll(oldest(dropped));
+        } else if (dropped > 0) {
+            oldest(dropped).drainTo(sink, dropped);
         }
         return dropOldest(dropped);
     }

@@ -1,6 +1,7 @@
 package dev.quoin.mvcc.index;
 
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.mvcc.checksum.Mix128;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +27,7 @@ public final class KeyIndex {
     public static final int ALL_CHANGES = Integer.MAX_VALUE;
 
     /** Bytes of keys at which a page ends. */
-    private static final int PAGE_BYTES = 32 << 10;
+    private static final Threshold PAGE_BYTES = Threshold.bytes("index-page", 32 << 10);
 
     private static final byte[] NO_KEY = {};
 
@@ -190,7 +191,7 @@ public final class KeyIndex {
                     return null;
                 }
                 byte[] key = leaf.key(i);
-                if (bytes >= PAGE_BYTES) {
+                if (bytes >= PAGE_BYTES.get()) {
                     return key;
                 }
                 KeyRevision found = changes == ALL_CHANGES

@@ -1,5 +1,6 @@
 package dev.quoin.mvcc.index;
 
+import dev.quoin.api.jvm.Threshold;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class OlderRevisions {
      * Maximum number of older revisions of a live key; a deleted key may have one more. Any other key has a {@link KeyEntry}, which grows without moving the
      * revisions of other keys.
      */
-    static final int KEY_MAX = 8;
+    static final Threshold KEY_MAX = Threshold.count("packed-revisions", 8);
 
     private final byte[] counts = new byte[Node.CAPACITY];
 

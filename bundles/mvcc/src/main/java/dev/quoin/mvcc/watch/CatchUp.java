@@ -1,19 +1,25 @@
 package dev.quoin.mvcc.watch;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.jvm.MemberJvm;
-import dev.quoin.api.mvcc.WatchEvents;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.mvcc.work.Workers;
 import dev.quoin.mvcc.work.Workers.Worker;
 import dev.quoin.rpc.mvccpb.Event;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves unsynced watchers, a bounded number of events in a round, on a worker of its own.
+ * Serves unsynced watchers on a worker of its own. A round reads a bounded number of events for one {@link Cohort}.
  *
  * <p>Reading and choosing happen without the hub's lock; only handing over holds it, for a bounded number of watchers at a
  * time. A watcher that ends a few revisions behind takes its last step under the lock, from what is in memory: so it
@@ -24,31 +30,36 @@ import org.slf4j.LoggerFactory;
  */
 final class CatchUp {
 
-    /** Watchers that are served by one read, as in etcd. */
-    static final int WATCHERS_MAX = 512;
+    /** Number of events after which a response ends, as soon as the current revision is complete. */
+    static final Threshold EVENTS_MAX = Threshold.count("catch-up-events", 1000);
 
-    /** Number of events after which a round ends, as soon as the current revision is complete. */
-    static final int EVENTS_MAX = 1000;
+    /** A round for many ranges reads more events than a response holds, so that each response has several. */
+    private static final int EVENTS_PER_RANGE = 16;
+
+    private static final Threshold ROUND_EVENTS_MAX = Threshold.count("round-events", 16_000);
 
     /**
      * Bytes of events after which a round ends, as soon as the current revision is complete. This leaves room for previous
      * values within the 4 MiB that gRPC clients accept by default.
      */
-    static final long BYTES_MAX = 1 << 20;
+    static final Threshold BYTES_MAX = Threshold.bytes("catch-up-bytes", 1 << 20);
 
     /** Watchers that are handed their batch under one hold of the lock. */
-    private static final int CHUNK = 64;
+    private static final Threshold CHUNK = Threshold.count("watchers-per-lock", 64);
 
     /** Revisions that a watcher may be behind to be synced under the lock. */
-    private static final long LAST_STEP = 16;
-
-    /** Most encoded bytes of one revision for one watcher. A response cannot be cut within a revision. */
-    static final long REVISION_BYTES_MAX = Math.min(1 << 30, MemberJvm.heapBytes() / 12);
+    private static final Threshold LAST_STEP = Threshold.count("last-step", 16);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(CatchUp.class);
 
     private final WatchHub hub;
     private final History history;
+    private final Handover handover;
+    private final CohortQueue cohorts = new CohortQueue();
+    final LargeCatchUp large;
+
+    /** Watchers that have ended since the last round and may still be in a cohort. The hub's lock guards it. */
+    private final List<Watcher> ended = new ArrayList<>();
 
     /** Null until it is started. */
     private @Nullable Worker worker;
@@ -56,12 +67,11 @@ final class CatchUp {
     /** The revision whose failure was logged last, so that clients that keep asking for it do not flood the log. */
     private long loggedRevision;
 
-    /** The limit in force, which is {@link #REVISION_BYTES_MAX} except in tests. */
-    long revisionBytesMax = REVISION_BYTES_MAX;
-
-    CatchUp(WatchHub hub, History history) {
+    CatchUp(WatchHub hub, History history, LongSupplier nanoClock) {
         this.hub = hub;
         this.history = history;
+        this.handover = new Handover(hub, history);
+        this.large = new LargeCatchUp(hub, history, handover, nanoClock);
     }
 
     void start(Workers workers) {
@@ -95,59 +105,121 @@ final class CatchUp {
         }
     }
 
+    /** Reports that a watcher has ended while this class owned it. The caller must hold the hub's lock. */
+    void ended(Watcher watcher) {
+        ended.add(watcher);
+    }
+
     private boolean step() {
-        if (!hasWork()) {
-            return false;
+        boolean more = round();
+        if (large.dropUnclaimed()) {
+            Objects.requireNonNull(worker).wakeAfter(LargeCatchUp.KEPT_MILLIS);
         }
-        round();
-        return true;
+        return more;
     }
 
-    private boolean hasWork() {
-        hub.lock();
-        try {
-            return hub.hasWork();
-        } finally {
-            hub.unlock();
-        }
-    }
-
-    /** One round; false where no watcher waits. */
+    /** Runs one round, and returns false if there was nothing to do. */
     boolean round() {
-        List<Watcher> taken;
-        EventRun run;
-        long from;
-        long target;
-        hub.lock();
-        try {
-            taken = hub.take(WATCHERS_MAX, EVENTS_MAX);
-            taken.removeIf(this::endIfCompacted);
-            if (taken.isEmpty()) {
-                return hub.closed();
-            }
-            from = taken.stream().mapToLong(watcher -> watcher.next).min().getAsLong();
-            target = hub.current();
-            run = hub.recent().from(from, new EventBatch(EVENTS_MAX, BYTES_MAX), history);
-        } finally {
-            hub.unlock();
+        boolean admitted = admit();
+        Cohort cohort = cohorts.poll();
+        if (cohort == null) {
+            return admitted;
         }
+        long from = cohort.next;
+        List<Watcher> stuck = new ArrayList<>();
         try {
-            serve(taken, run == null ? read(from, target) : run, target);
+            serve(cohort, stuck);
         } catch (BackendException | RuntimeException | Error e) {
-            roundFailed(taken, from, e);
+            stuck.addAll(cohort.watchers());
+            roundFailed(stuck, from, e);
         }
+        cohorts.add(cohort);
         return true;
     }
 
-    private void serve(List<Watcher> taken, EventRun run, long target) throws BackendException {
-        long from = run.from();
-        Selections selections = new Selections(run, target);
-        List<Watcher> stuck = new ArrayList<>();
-        List<Watcher> chunk = new ArrayList<>();
-        List<Selections.Selection> chosen = new ArrayList<>();
-        for (Watcher watcher : taken) {
+    /** Moves the waiting watchers into cohorts, and returns whether there were any. */
+    private boolean admit() {
+        List<Watcher> waiting;
+        hub.lock();
+        try {
+            ended.forEach(Cohort::leave);
+            ended.clear();
+            waiting = hub.waiting();
+        } finally {
+            hub.unlock();
+        }
+        inChunks(hub, waiting, watcher -> {
+            if (watcher.state == Watcher.State.WAITING) {
+                hub.move(watcher, Watcher.State.TAKEN);
+                if (!large.offerAgain(watcher) && handover.verify(watcher)) {
+                    cohorts.add(watcher);
+                }
+            }
+        });
+        return !waiting.isEmpty();
+    }
+
+    /** Runs an action for each watcher under the hub's lock, which it releases regularly because every write needs it. */
+    static void inChunks(WatchHub hub, List<Watcher> watchers, Consumer<Watcher> action) {
+        int chunk = CHUNK.get();
+        for (int from = 0; from < watchers.size(); from += chunk) {
+            hub.lock();
+            try {
+                watchers.subList(from, Math.min(from + chunk, watchers.size())).forEach(action);
+            } finally {
+                hub.unlock();
+            }
+        }
+    }
+
+    /** @param stuck receives the watchers that leave the cohort because its next revision is too large for their batch */
+    private void serve(Cohort cohort, List<Watcher> stuck) throws BackendException {
+        long from = cohort.next;
+        int events =
+                Math.max(EVENTS_MAX.get(), Math.min(ROUND_EVENTS_MAX.get(), EVENTS_PER_RANGE * cohort.rangeCount()));
+        long target;
+        long limit;
+        EventRun run;
+        hub.lock();
+        try {
+            target = hub.current();
+            limit = cohorts.readLimit(cohort, events, target);
+            run = hub.recent().from(from, limit, newBatch(events), history);
+        } finally {
+            hub.unlock();
+        }
+        run = run == null ? read(from, limit, events) : run;
+        if (run.upTo() < from) {
+            stuck.addAll(cohort.watchers());
+            stuck.forEach(Cohort::leave);
+        } else {
+            cohorts.mergeInto(cohort, run.upTo());
+            if (from <= history.reclaimedRevision()) {
+                // All are checked: a watcher that has no event in the run may have lost one.
+                inChunks(hub, cohort.watchers(), handover::verify);
+            }
+            deliver(cohort.watching(run.events()), new Selections(run, target), stuck);
+            moveOn(cohort, run.upTo());
+        }
+        large.serve(stuck, from, target);
+    }
+
+    private static EventBatch newBatch(int events) {
+        return new EventBatch(events, BYTES_MAX.get());
+    }
+
+    private void deliver(List<Watcher> watchers, Selections selections, List<Watcher> stuck) {
+        Set<HubStream> full = new HashSet<>();
+        List<Watcher> putOff = new ArrayList<>();
+        Map<Watcher, Selections.Selection> chosen = new LinkedHashMap<>();
+        for (Watcher watcher : watchers) {
+            if (full.contains(watcher.stream)) {
+                putOff.add(watcher);
+                continue;
+            }
             Selections.Selection selection = selections.of(watcher);
-            if (watcher.next == from && selection.upTo() < from) {
+            if (watcher.next == selections.from() && selection.upTo() < watcher.next) {
+                Cohort.leave(watcher);
                 stuck.add(watcher);
                 continue;
             }
@@ -155,16 +227,51 @@ final class CatchUp {
                 // Encodes before taking the lock, so that no large batch is encoded while it is held.
                 selection.batch().encoded();
             }
-            chunk.add(watcher);
-            chosen.add(selection);
-            if (chunk.size() == CHUNK || selections.full()) {
-                deliverAll(chunk, chosen);
+            chosen.put(watcher, selection);
+            if (chosen.size() == CHUNK.get() || selections.full()) {
+                handOver(chosen, selections.upTo(), full);
             }
         }
-        deliverAll(chunk, chosen);
-        while (!stuck.isEmpty()) {
-            stuck = serveLarge(stuck, from, target);
+        handOver(chosen, selections.upTo(), full);
+        inChunks(hub, putOff, watcher -> {
+            if (watcher.state == Watcher.State.TAKEN) {
+                handover.putOff(watcher);
+            }
+        });
+    }
+
+    /** Hands each watcher its selection, and empties the map. A watcher that does not get as far as {@code upTo} leaves its cohort. */
+    private void handOver(Map<Watcher, Selections.Selection> chosen, long upTo, Set<HubStream> full) {
+        hub.lock();
+        try {
+            chosen.forEach((watcher, selection) -> {
+                if (watcher.state != Watcher.State.TAKEN) {
+                    return;
+                }
+                if (!handover.advance(watcher, selection.batch(), selection.upTo())) {
+                    full.add(watcher.stream);
+                } else if (watcher.next <= upTo) {
+                    handover.putBack(watcher);
+                }
+            });
+        } finally {
+            hub.unlock();
         }
+        chosen.clear();
+    }
+
+    /** Advances a cohort, and returns its watchers to the hub if it is near the last published revision. */
+    private void moveOn(Cohort cohort, long upTo) {
+        hub.lock();
+        try {
+            cohort.next = upTo + 1;
+            if (hub.current() - upTo > LAST_STEP.get()) {
+                return;
+            }
+        } finally {
+            hub.unlock();
+        }
+        inChunks(hub, cohort.watchers(), new LastStep());
     }
 
     /**
@@ -183,7 +290,8 @@ final class CatchUp {
         hub.lock();
         try {
             for (Watcher watcher : taken) {
-                if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
+                Cohort.leave(watcher);
+                if (!handover.verify(watcher)) {
                     continue;
                 }
                 if (storeFailed) {
@@ -192,7 +300,7 @@ final class CatchUp {
                 } else if (watcher.next == revision) {
                     hub.endAsCompacted(watcher, revision + 1);
                 } else {
-                    putBack(watcher);
+                    handover.putBack(watcher);
                 }
             }
         } finally {
@@ -201,11 +309,11 @@ final class CatchUp {
     }
 
     /** Reads as many revisions as fit a batch and can be read. Throws only if {@code from} itself cannot be read. */
-    private EventRun read(long from, long target) throws BackendException {
+    private EventRun read(long from, long target, int eventsMax) throws BackendException {
         long to = target;
         boolean repeated = false;
         while (true) {
-            EventBatch eventBatch = new EventBatch(EVENTS_MAX, BYTES_MAX);
+            EventBatch eventBatch = newBatch(eventsMax);
             try {
                 long upTo = history.read(from, to, eventBatch);
                 return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
@@ -223,128 +331,38 @@ final class CatchUp {
         }
     }
 
-    private List<LargeRevision.Group> readLarge(List<Watcher> watchers, long revision) throws BackendException {
-        try {
-            return new LargeRevision(history, watchers, revisionBytesMax).read(revision);
-        } catch (BackendException | RuntimeException e) {
-            LOGGER.debug("failed to read revision {}; reading it again", revision, e);
-            return new LargeRevision(history, watchers, revisionBytesMax).read(revision);
-        }
-    }
+    /** Hands the watchers of one cohort the last few revisions from memory, and returns them to the hub. It requires the hub's lock. */
+    private final class LastStep implements Consumer<Watcher> {
+        /** The revisions up to {@link #current}, or null if they are not in memory or exceed one batch. */
+        private @Nullable Selections rest;
 
-    /** Serves watchers whose next revision is too large for a batch; returns those that need another pass. */
-    private List<Watcher> serveLarge(List<Watcher> watchers, long revision, long target) throws BackendException {
-        List<Watcher> putOff = new ArrayList<>();
-        for (LargeRevision.Group group : readLarge(watchers, revision)) {
-            if (group.events == null && !group.tooLarge) {
-                putOff.addAll(group.watchers);
-                continue;
+        private long current;
+
+        @Override
+        public void accept(Watcher watcher) {
+            Cohort.leave(watcher);
+            if (watcher.state != Watcher.State.TAKEN) {
+                return;
             }
-            WatchEvents batch = group.events == null ? null : group.events.build(target);
-            group.events = null;
-            if (group.tooLarge && group.watchers.stream().anyMatch(watcher -> watcher.stream.acceptsPieces)) {
-                batch = CompressedEvents.read(history, group.watchers.get(0), revision, target, revisionBytesMax);
+            Selections.Selection selection = null;
+            if (watcher.next <= hub.current()
+                    && hub.current() - watcher.next < LAST_STEP.get()
+                    && hub.previousValueTime.tryBegin(watcher.filter)) {
+                selection = select(watcher);
+                hub.previousValueTime.end(watcher.filter);
             }
-            hub.lock();
-            try {
-                for (Watcher watcher : group.watchers) {
-                    if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
-                        continue;
-                    }
-                    if (group.tooLarge && (batch == null || !watcher.stream.acceptsPieces)) {
-                        endAsTooLarge(watcher, revision);
-                    } else if (advance(watcher, batch, revision)) {
-                        putBack(watcher);
-                    }
-                }
-            } finally {
-                hub.unlock();
+            if (selection == null || handover.advance(watcher, selection.batch(), selection.upTo())) {
+                handover.putBack(watcher);
             }
         }
-        return putOff;
-    }
 
-    /**
-     * Cancels a watcher whose next revision does not fit into memory. It is reported as compacted, so that the client lists
-     * the keys again and watches from there.
-     */
-    private void endAsTooLarge(Watcher watcher, long revision) {
-        LOGGER.atWarn()
-                .addKeyValue("revision", revision)
-                .addKeyValue("limit-bytes", revisionBytesMax)
-                .log("canceled a watcher as compacted: the events of one revision do not fit into memory");
-        hub.endAsCompacted(watcher, revision + 1);
-    }
-
-    /** Hands each watcher its selection, and empties both lists. */
-    private void deliverAll(List<Watcher> chunk, List<Selections.Selection> chosen) {
-        hub.lock();
-        try {
-            Selections lastStep = null;
-            for (int i = 0; i < chunk.size(); i++) {
-                Watcher watcher = chunk.get(i);
-                // Since the read, the watcher may have been cancelled, or a compaction may have removed events that it
-                // needs.
-                if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
-                    continue;
-                }
-                if (!advance(watcher, chosen.get(i).batch(), chosen.get(i).upTo())) {
-                    continue;
-                }
-                if (watcher.next <= hub.current()
-                        && hub.current() - watcher.next < LAST_STEP
-                        && hub.previousValueTime.tryBegin(watcher.filter)) {
-                    lastStep = lastStep(watcher, lastStep);
-                    Selections.Selection rest = lastStep == null ? null : lastStep.of(watcher);
-                    hub.previousValueTime.end(watcher.filter);
-                    if (rest != null && !advance(watcher, rest.batch(), rest.upTo())) {
-                        continue;
-                    }
-                }
-                putBack(watcher);
+        private Selections.@Nullable Selection select(Watcher watcher) {
+            if (current != hub.current()) {
+                current = hub.current();
+                EventRun run = hub.recent().from(watcher.next, current, newBatch(EVENTS_MAX.get()), history);
+                rest = run == null || run.upTo() < current ? null : new Selections(run, current);
             }
-        } finally {
-            hub.unlock();
+            return rest == null ? null : rest.of(watcher);
         }
-        chunk.clear();
-        chosen.clear();
-    }
-
-    private void putBack(Watcher watcher) {
-        hub.move(watcher, watcher.next > hub.current() ? Watcher.State.SYNCED : Watcher.State.WAITING);
-    }
-
-    /**
-     * Returns the revisions from the watcher's next one to the last published one, or null if they are not in memory or
-     * exceed one batch.
-     */
-    private @Nullable Selections lastStep(Watcher watcher, @Nullable Selections former) {
-        if (former != null && former.from() <= watcher.next) {
-            return former;
-        }
-        EventRun run = hub.recent().from(watcher.next, new EventBatch(EVENTS_MAX, BYTES_MAX), history);
-        return run == null || run.upTo() < hub.current() ? null : new Selections(run, hub.current());
-    }
-
-    /** Offers a batch and advances the watcher. Returns false if the listener refused it. */
-    private boolean advance(Watcher watcher, @Nullable WatchEvents batch, long upTo) {
-        if (batch != null) {
-            if (!watcher.stream.listener.offer(watcher.id, batch)) {
-                hub.move(watcher, Watcher.State.STALLED);
-                return false;
-            }
-            hub.meters().offered(batch.events().size());
-        }
-        watcher.next = Math.max(watcher.next, upTo + 1);
-        return true;
-    }
-
-    private boolean endIfCompacted(Watcher watcher) {
-        long compactRevision = history.compactRevision();
-        if (watcher.next >= compactRevision) {
-            return false;
-        }
-        hub.endAsCompacted(watcher, compactRevision);
-        return true;
     }
 }

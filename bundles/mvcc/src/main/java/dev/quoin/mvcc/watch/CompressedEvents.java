@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.EventPieces;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
@@ -28,6 +29,8 @@ final class CompressedEvents implements EventPieces {
 
     /** The most bytes of one response before compression. */
     private static final long ENCODED_BYTES_MAX = 1 << 30;
+
+    private static final Threshold PIECE_BYTES_MAX = Threshold.bytes("event-piece", PIECE_BYTES);
 
     private final long revision;
     private final List<Piece> pieces;
@@ -65,7 +68,7 @@ final class CompressedEvents implements EventPieces {
                 if (builder.fits(bytesMax)
                         && watcher.filter.admits(event)
                         && watcher.range.contains(event.getKv().getKey())) {
-                    builder.add(watcher.filter.previous() ? EventRun.withPrevious(event, history) : event);
+                    builder.add(watcher.filterOfNext().previous() ? EventRun.withPrevious(event, history) : event);
                 }
             }));
             builder.endPiece();
@@ -184,7 +187,7 @@ final class CompressedEvents implements EventPieces {
 
         void add(Event event) {
             int bytes = CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
-            if (openBytes + bytes > PIECE_BYTES) {
+            if (openBytes + bytes > PIECE_BYTES_MAX.get()) {
                 endPiece();
             }
             open.add(event);

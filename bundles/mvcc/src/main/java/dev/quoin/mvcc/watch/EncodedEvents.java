@@ -3,6 +3,7 @@ package dev.quoin.mvcc.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
@@ -63,7 +64,7 @@ final class EncodedEvents implements WatchEvents {
     /** Encodes events as they come. */
     static final class Builder {
         /** Small enough for the collector to treat as an ordinary object. */
-        private static final int BLOCK_BYTES = 256 << 10;
+        private static final Threshold BLOCK_BYTES = Threshold.bytes("event-block", 256 << 10);
 
         private final List<ByteString> blocks = new ArrayList<>();
         private final ByteString.Output block = ByteString.newOutput();
@@ -86,7 +87,7 @@ final class EncodedEvents implements WatchEvents {
             } catch (IOException e) {
                 throw new UncheckedIOException("writing to memory does not fail", e);
             }
-            if (block.size() >= BLOCK_BYTES) {
+            if (block.size() >= BLOCK_BYTES.get()) {
                 blocks.add(block.toByteString());
                 block.reset();
             }

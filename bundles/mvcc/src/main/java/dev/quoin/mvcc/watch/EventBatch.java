@@ -1,5 +1,6 @@
 package dev.quoin.mvcc.watch;
 
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.rpc.mvccpb.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventBatch {
     /** Most heap that events take as objects. */
-    static final long HEAP_BYTES_MAX = 4 << 20;
+    static final Threshold HEAP_BYTES_MAX = Threshold.bytes("large-revision", 4 << 20);
 
     /** Heap of an event beside its bytes. */
     private static final int EVENT_BYTES = 160;
@@ -60,7 +61,7 @@ public final class EventBatch {
         } else if (!cut()) {
             events.add(event);
             bytes += event.getSerializedSize();
-            if (heapBytes(events.size(), bytes) > HEAP_BYTES_MAX) {
+            if (heapBytes(events.size(), bytes) > HEAP_BYTES_MAX.get()) {
                 cutAt = event.getKv().getModRevision();
                 events.removeIf(kept -> kept.getKv().getModRevision() == cutAt);
             }

@@ -13,6 +13,7 @@ final class EventRun {
     private final long upTo;
     private final List<Event> events;
     private final @Nullable Event[] withPrevious;
+    private @Nullable EventKeys keys;
     private long previousBytes;
 
     /**
@@ -42,6 +43,10 @@ final class EventRun {
         return upTo;
     }
 
+    List<Event> events() {
+        return events;
+    }
+
     /** Returns an event, with its previous value if the filter asks for that, or null if the filter excludes the event. */
     @Nullable
     Event event(int index, WatchFilter filter) {
@@ -53,23 +58,32 @@ final class EventRun {
     }
 
     /**
-     * Selects the events from {@code fromRevision} on that match a range and a filter; there may be none. Previous values
+     * Selects the events that a watcher wants from its next revision on; there may be none. Previous values
      * can make the selection much larger than the run, so it may end before the run does, or even before the run's first
      * revision.
      */
-    Selected select(WatchRange range, WatchFilter filter, long fromRevision) {
+    Selected select(Watcher watcher) {
+        if (keys == null) {
+            keys = new EventKeys(events);
+        }
+        WatchFilter filter = watcher.filter;
         EventBatch eventBatch =
-                new EventBatch(Integer.MAX_VALUE, filter.previous() ? CatchUp.BYTES_MAX : Long.MAX_VALUE);
+                new EventBatch(CatchUp.EVENTS_MAX.get(), filter.previous() ? CatchUp.BYTES_MAX.get() : Long.MAX_VALUE);
         long last = upTo;
         long revision = 0;
-        for (int i = 0; i < events.size() && !eventBatch.cut(); i++) {
+        for (int i : keys.within(watcher.range)) {
+            if (eventBatch.cut()) {
+                break;
+            }
             KeyValue kv = events.get(i).getKv();
             if (kv.getModRevision() != revision && eventBatch.full()) {
                 last = kv.getModRevision() - 1;
                 break;
             }
             revision = kv.getModRevision();
-            Event event = revision >= fromRevision && range.contains(kv.getKey()) ? event(i, filter) : null;
+            Event event = revision < watcher.next
+                    ? null
+                    : event(i, revision == watcher.next ? watcher.filterOfNext() : filter);
             if (event != null) {
                 eventBatch.add(event);
             }
@@ -89,7 +103,7 @@ final class EventRun {
         if (event == null) {
             event = withPrevious(events.get(index), history);
             previousBytes += event.getPrevKv().getSerializedSize();
-            if (previousBytes <= EventBatch.HEAP_BYTES_MAX) {
+            if (previousBytes <= EventBatch.HEAP_BYTES_MAX.get()) {
                 withPrevious[index] = event;
             }
         }

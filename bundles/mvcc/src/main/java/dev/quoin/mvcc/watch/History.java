@@ -14,11 +14,17 @@ public interface History {
     /** Main revision of the last ended transaction. */
     long revision();
 
-    /**
-     * Revision of the last compaction, -1 before the first. Raised before anything is deleted, so that what was read is
-     * complete if this is still at or below the revision it was read from.
-     */
+    /** Revision of the last compaction, -1 before the first. A new watcher cannot start below it. */
     long compactRevision();
+
+    /**
+     * Revision of the last compaction that has begun to delete, or -1. It is raised before anything is deleted, so events that were
+     * read are complete if it is still below their revision afterwards.
+     */
+    long reclaimedRevision();
+
+    /** Returns whether the compaction at this revision deletes events of the revision itself, as it does with deletions at level 3.4. */
+    boolean isIncomplete(long revision);
 
     /** Whether the whole store has failed permanently, which stops the member, or is about to be replaced. */
     boolean failed();

@@ -57,8 +57,10 @@ final class HubStream implements WatchStream {
             } else if (watchers.containsKey(id)) {
                 throw new DuplicateWatchIdException();
             }
+            // This comes first, so that it is below the first revision of a watcher that starts now.
+            long compacted = hub.compactRevision();
             long next = hub.firstWanted(spec.startRevision());
-            Watcher watcher = new Watcher(this, id, range, WatchFilter.of(spec), next);
+            Watcher watcher = new Watcher(this, id, range, WatchFilter.of(spec), next, compacted);
             watchers.put(id, watcher);
             hub.begin(watcher);
             return id;

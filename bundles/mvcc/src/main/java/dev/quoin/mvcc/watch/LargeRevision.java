@@ -1,101 +1,129 @@
 package dev.quoin.mvcc.watch;
 
-import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
+import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.rpc.mvccpb.Event;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over a revision whose events do not fit into memory as objects, such as the deletion of a large prefix. What each
- * watcher wants of it is encoded as it is read. Where all of that together exceeds the limit, the largest batch is put off to
+ * watcher wants of it is encoded as it is read. Where all of that together exceeds the limit, batches are put off to
  * another pass; one that exceeds it alone is left to {@link CompressedEvents}. Used by one thread.
  */
 final class LargeRevision {
+    private static final Threshold PASS_BYTES_MAX =
+            Threshold.bytes("large-revision-pass", LargeCatchUp.REVISION_BYTES_MAX);
+
+    /** The heap of a batch that is being encoded, beside its events. */
+    private static final int BUILDER_BYTES = 500;
+
     private final History history;
     private final long bytesMax;
-    private final Map<ByteString, List<Group>> ofKeys = new HashMap<>();
-    private final List<Group> ofRanges = new ArrayList<>();
-    private final Map<Wanted, Group> groups = new LinkedHashMap<>();
+    private final long passBytesMax;
+
+    /** It has one watcher of each range. */
+    private final WatcherIndex index = new WatcherIndex();
+
+    private final Map<WatchRange, Map<WatchFilter, Group>> groups = new LinkedHashMap<>();
+
+    /** The groups that have events, in the order of their first. */
+    private final ArrayDeque<Group> begun = new ArrayDeque<>();
+
     private long bytes;
 
-    private record Wanted(WatchRange range, WatchFilter filter) {}
+    /** The current event with its previous value, once a group has asked for that. */
+    private @Nullable Event withPrevious;
 
     /** The watchers that have the same range and filter. */
     static final class Group {
-        final List<Watcher> watchers = new ArrayList<>();
-        private final Wanted wanted;
+        final List<Watcher> watchers = new ArrayList<>(1);
 
-        /** The encoded events, or null once the group is deferred to another pass, is too large, or has been served. */
-        EncodedEvents.@Nullable Builder events = new EncodedEvents.Builder();
+        /** Whether this pass has no batch for the group: it is too large, or is put off to another pass. */
+        boolean dropped;
 
         boolean tooLarge;
+        private boolean acceptsPieces = true;
+        private EncodedEvents.@Nullable Builder events;
 
-        private Group(Wanted wanted) {
-            this.wanted = wanted;
-        }
-
-        private int bytes() {
-            return events == null ? 0 : events.bytes();
+        /** Returns the batch, once, or null if the group wants no event of the revision. */
+        @Nullable
+        WatchEvents build(long revision) {
+            EncodedEvents.Builder built = events;
+            events = null;
+            return built == null ? null : built.build(revision);
         }
     }
 
     LargeRevision(History history, List<Watcher> watchers, long bytesMax) {
         this.history = history;
         this.bytesMax = bytesMax;
+        this.passBytesMax = Math.min(bytesMax, PASS_BYTES_MAX.get());
         for (Watcher watcher : watchers) {
-            groups.computeIfAbsent(new Wanted(watcher.range, watcher.filter), this::group)
-                    .watchers
-                    .add(watcher);
+            if (!groups.containsKey(watcher.range)) {
+                index.add(watcher);
+            }
+            Group group = groups.computeIfAbsent(watcher.range, range -> new LinkedHashMap<>(2))
+                    .computeIfAbsent(watcher.filterOfNext(), filter -> new Group());
+            group.watchers.add(watcher);
+            group.acceptsPieces &= watcher.stream.acceptsPieces;
         }
-    }
-
-    private Group group(Wanted wanted) {
-        Group group = new Group(wanted);
-        if (wanted.range.single()) {
-            ofKeys.computeIfAbsent(wanted.range.key(), key -> new ArrayList<>()).add(group);
-        } else {
-            ofRanges.add(group);
-        }
-        return group;
     }
 
     /** Reads the revision. At least one group is not put off. */
     List<Group> read(long revision) throws BackendException {
         history.read(revision, revision, EventBatch.passing(this::offer));
-        return List.copyOf(groups.values());
+        return groups.values().stream()
+                .flatMap(ofRange -> ofRange.values().stream())
+                .toList();
     }
 
     private void offer(Event event) {
-        ByteString key = event.getKv().getKey();
-        for (Group group : ofKeys.getOrDefault(key, List.of())) {
-            add(group, event);
+        withPrevious = null;
+        index.watching(
+                event.getKv().getKey(),
+                found -> Objects.requireNonNull(groups.get(found.range())).forEach((filter, group) -> {
+                    if (!group.dropped && filter.admits(event)) {
+                        add(group, filter.previous() ? withPrevious(event) : event);
+                    }
+                }));
+    }
+
+    private Event withPrevious(Event event) {
+        if (withPrevious == null) {
+            withPrevious = EventRun.withPrevious(event, history);
         }
-        for (Group group : ofRanges) {
-            if (group.events != null && group.wanted.range.contains(key)) {
-                add(group, event);
-            }
-        }
+        return withPrevious;
     }
 
     private void add(Group group, Event event) {
-        WatchFilter filter = group.wanted.filter;
-        EncodedEvents.Builder events = group.events;
-        if (events == null || !filter.admits(event)) {
-            return;
+        if (group.events == null) {
+            group.events = new EncodedEvents.Builder();
+            begun.add(group);
+            bytes += BUILDER_BYTES;
         }
-        bytes += events.add(filter.previous() ? EventRun.withPrevious(event, history) : event);
-        while (bytes > bytesMax) {
-            Group largest = Collections.max(groups.values(), Comparator.comparingInt(Group::bytes));
-            largest.tooLarge = largest.bytes() > bytesMax;
-            bytes -= largest.bytes();
-            largest.events = null;
+        bytes += group.events.add(event);
+        if (group.events.bytes() > (group.acceptsPieces ? passBytesMax : bytesMax)) {
+            group.tooLarge = true;
+            begun.removeLastOccurrence(group);
+            drop(group);
         }
+        // A deletion's keys are sorted, so the batches that began first are complete, and the least work is lost with
+        // the last.
+        while (bytes > passBytesMax && begun.size() > 1) {
+            drop(begun.removeLast());
+        }
+    }
+
+    private void drop(Group group) {
+        bytes -= (long) BUILDER_BYTES + Objects.requireNonNull(group.events).bytes();
+        group.events = null;
+        group.dropped = true;
     }
 }

@@ -15,11 +15,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publication {
 
-    private record Content(BitSet changes, WatchFilter filter) {}
+    /** Positions in the revision's events. They count from the first, so that a few late ones take little memory. */
+    record Positions(int first, BitSet offsets) {
+        void add(int position) {
+            offsets.set(position - first);
+        }
+    }
+
+    private record Content(Positions changes, WatchFilter filter) {}
 
     private final long revision;
     private final EventRun run;
-    private final Map<WatcherGroup, BitSet> matches = new LinkedHashMap<>();
+    private final Map<WatcherGroup, Positions> matches = new LinkedHashMap<>();
     private final Map<Content, SharedEvents> shared = new HashMap<>();
 
     Publication(long revision, List<Event> events, History history) {
@@ -28,20 +35,20 @@ final class Publication {
     }
 
     /** Finds the groups that watch a key of this revision; the index may change afterwards. */
-    Map<WatcherGroup, BitSet> match(List<Event> events, WatcherIndex index) {
+    Map<WatcherGroup, Positions> match(List<Event> events, WatcherIndex index) {
         for (int i = 0; i < events.size(); i++) {
             int change = i;
             index.watching(
                     events.get(i).getKv().getKey(),
-                    group -> matches.computeIfAbsent(group, absent -> new BitSet())
-                            .set(change));
+                    group -> matches.computeIfAbsent(group, absent -> new Positions(change, new BitSet()))
+                            .add(change));
         }
         return matches;
     }
 
     /** Whether so many previous values were read that the remaining watchers who want them are left to catch up. */
     boolean exhausted() {
-        return run.previousBytes() > EventBatch.HEAP_BYTES_MAX;
+        return run.previousBytes() > EventBatch.HEAP_BYTES_MAX.get();
     }
 
     /**
@@ -49,7 +56,7 @@ final class Publication {
      * values, the result may be incomplete when {@link #exhausted} is true afterwards.
      */
     @Nullable
-    SharedEvents events(BitSet changes, WatchFilter filter) {
+    SharedEvents events(Positions changes, WatchFilter filter) {
         Content content = new Content(changes, filter);
         SharedEvents known = shared.get(content);
         if (known == null) {
@@ -59,13 +66,14 @@ final class Publication {
         return known.events().isEmpty() ? null : known;
     }
 
-    private List<Event> select(BitSet changes, WatchFilter filter) {
+    private List<Event> select(Positions positions, WatchFilter filter) {
+        BitSet changes = positions.offsets();
         List<Event> selected = new ArrayList<>(changes.cardinality());
         for (int i = changes.nextSetBit(0); i >= 0; i = changes.nextSetBit(i + 1)) {
             if (filter.previous() && exhausted()) {
                 break;
             }
-            Event event = run.event(i, filter);
+            Event event = run.event(positions.first() + i, filter);
             if (event != null) {
                 selected.add(event);
             }

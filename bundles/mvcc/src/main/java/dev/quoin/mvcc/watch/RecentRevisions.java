@@ -1,5 +1,6 @@
 package dev.quoin.mvcc.watch;
 
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.rpc.mvccpb.Event;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -15,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class RecentRevisions {
 
     /** Most revisions that are held. */
-    static final int REVISIONS_MAX = 1024;
+    static final Threshold REVISIONS_MAX = Threshold.count("recent-revisions", 1024);
 
     /** Most heap that the events take. */
-    static final long BYTES_MAX = 8 << 20;
+    static final Threshold BYTES_MAX = Threshold.bytes("recent-bytes", 8 << 20);
 
     private record Revision(long revision, List<Event> events, long bytes) {}
 
@@ -35,7 +36,7 @@ final class RecentRevisions {
         }
         revisions.addLast(new Revision(revision, events, size));
         bytes += size;
-        while (revisions.size() > REVISIONS_MAX || bytes > BYTES_MAX) {
+        while (revisions.size() > REVISIONS_MAX.get() || bytes > BYTES_MAX.get()) {
             bytes -= revisions.removeFirst().bytes();
         }
     }
@@ -45,9 +46,9 @@ final class RecentRevisions {
         bytes = 0;
     }
 
-    /** A run from a revision on, of as many whole revisions as it takes to fill the batch; null if too old. */
+    /** Returns whole revisions up to {@code toRevision} or until the batch is full, or null if the first is too old. */
     @Nullable
-    EventRun from(long fromRevision, EventBatch eventBatch, History history) {
+    EventRun from(long fromRevision, long toRevision, EventBatch eventBatch, History history) {
         if (revisions.isEmpty() || revisions.getFirst().revision() > fromRevision) {
             return null;
         }
@@ -64,7 +65,7 @@ final class RecentRevisions {
         for (Revision revision : wanted) {
             revision.events().forEach(eventBatch::add);
             upTo = revision.revision();
-            if (eventBatch.full()) {
+            if (eventBatch.full() || upTo == toRevision) {
                 break;
             }
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Selections {
 
-    private record Wanted(WatchRange range, WatchFilter filter, long next) {}
+    private record Wanted(WatchRange range, WatchFilter filter, WatchFilter filterOfNext, long next) {}
 
     /**
      * What a watcher is handed.
@@ -35,21 +35,25 @@ final class Selections {
         return run.from();
     }
 
+    long upTo() {
+        return run.upTo();
+    }
+
     /** Whether the selections so far take so much memory that they are to be handed over before more are made. */
     boolean full() {
-        return bytes > EventBatch.HEAP_BYTES_MAX;
+        return bytes > EventBatch.HEAP_BYTES_MAX.get();
     }
 
     /** What a watcher is to see next of the run. */
     Selection of(Watcher watcher) {
-        Wanted wanted = new Wanted(watcher.range, watcher.filter, watcher.next);
+        Wanted wanted = new Wanted(watcher.range, watcher.filter, watcher.filterOfNext(), watcher.next);
         Selection known = shared.get(wanted);
         if (known == null) {
             if (full()) {
                 shared.clear();
                 bytes = 0;
             }
-            EventRun.Selected selected = run.select(watcher.range, watcher.filter, watcher.next);
+            EventRun.Selected selected = run.select(watcher);
             known = new Selection(
                     selected.events().isEmpty() ? null : new SharedEvents(revision, selected.events()),
                     selected.upTo());

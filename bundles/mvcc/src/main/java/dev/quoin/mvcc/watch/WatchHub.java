@@ -8,7 +8,6 @@ import dev.quoin.mvcc.work.Workers;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchHub implements AutoCloseable {
 
-    /** Waiting watchers that are looked at in one round of catching up. */
-    private static final int SCAN_MAX = 4096;
-
     private final History history;
     private final WatchMeters meters;
     private final CatchUp catchUp;
@@ -57,6 +53,7 @@ public final class WatchHub implements AutoCloseable {
     final Set<HubStream> awaitingRevision = new LinkedHashSet<>();
 
     final PreviousValueTime previousValueTime;
+    final CompactionDelay compactionDelay;
 
     private long current;
     private int watchers;
@@ -66,10 +63,11 @@ public final class WatchHub implements AutoCloseable {
     /** Creates a hub. The store must not be written until the constructor returns. */
     public WatchHub(History history, Meters meters, LongSupplier nanoClock) {
         this.previousValueTime = new PreviousValueTime(nanoClock);
+        this.compactionDelay = new CompactionDelay(history, nanoClock);
         this.history = history;
         this.meters = new WatchMeters(meters);
         this.current = history.revision();
-        this.catchUp = new CatchUp(this, history);
+        this.catchUp = new CatchUp(this, history, nanoClock);
     }
 
     /** Begins to serve unsynced watchers. */
@@ -132,6 +130,16 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
+    /** Returns whether the compaction at a revision must wait, because it would delete events that watchers have a right to. */
+    public boolean delaysCompaction(long revision) {
+        lock.lock();
+        try {
+            return compactionDelay.delays(revision);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Ends all watchers without telling their listeners, and waits for the hub's worker. */
     @Override
     public void close() {
@@ -147,7 +155,7 @@ public final class WatchHub implements AutoCloseable {
 
     private void publish(Publication publication, List<Event> events, long revision) {
         long offered = 0;
-        for (Map.Entry<WatcherGroup, BitSet> match :
+        for (Map.Entry<WatcherGroup, Publication.Positions> match :
                 publication.match(events, index).entrySet()) {
             for (int filter = 0; filter < WatchFilter.COUNT; filter++) {
                 List<Watcher> group = match.getKey().watchers(filter);
@@ -176,7 +184,7 @@ public final class WatchHub implements AutoCloseable {
         for (int i = 0; i < changes.size(); i++) {
             KeyValue change = changes.get(i);
             bytes += (long) change.getKey().size() + change.getValue().size();
-            if (EventBatch.heapBytes(i + 1, bytes) > EventBatch.HEAP_BYTES_MAX) {
+            if (EventBatch.heapBytes(i + 1, bytes) > EventBatch.HEAP_BYTES_MAX.get()) {
                 return true;
             }
         }
@@ -237,7 +245,7 @@ public final class WatchHub implements AutoCloseable {
         return catchUp;
     }
 
-    // HubStream and CatchUp call the methods below. All except lock() require the lock.
+    // The other classes of this package call the methods below. All except lock() require the lock.
 
     void lock() {
         lock.lock();
@@ -249,6 +257,10 @@ public final class WatchHub implements AutoCloseable {
 
     long current() {
         return current;
+    }
+
+    long compactRevision() {
+        return history.compactRevision();
     }
 
     RecentRevisions recent() {
@@ -315,6 +327,9 @@ public final class WatchHub implements AutoCloseable {
             case TAKEN -> {}
             case ENDED -> throw new IllegalStateException("watcher has ended");
         }
+        if (watcher.state == Watcher.State.TAKEN && to == Watcher.State.ENDED) {
+            catchUp.ended(watcher);
+        }
         watcher.state = to;
         switch (to) {
             case SYNCED -> index.add(watcher);
@@ -327,29 +342,15 @@ public final class WatchHub implements AutoCloseable {
             case ENDED -> watchers--;
         }
         boolean isUnsynced = isUnsynced(to);
+        compactionDelay.moved(watcher, isUnsynced);
         unsynced += (isUnsynced ? 1 : 0) - (wasUnsynced ? 1 : 0);
         count();
         watcher.stream.moved(watcher, wasUnsynced, isUnsynced);
     }
 
-    /**
-     * Takes the watcher that has waited longest, and others whose next revision is near its own. One read then serves them
-     * all, and no watcher has to wait for the one that is furthest behind.
-     */
-    List<Watcher> take(int limit, long nearRevisions) {
-        List<Watcher> taken = new ArrayList<>();
-        long first = waiting.isEmpty() ? 0 : waiting.iterator().next().next;
-        int seen = 0;
-        for (Watcher watcher : waiting) {
-            if (++seen > SCAN_MAX || taken.size() == limit) {
-                break;
-            }
-            if (watcher.next >= first && watcher.next < first + nearRevisions) {
-                taken.add(watcher);
-            }
-        }
-        taken.forEach(watcher -> move(watcher, Watcher.State.TAKEN));
-        return taken;
+    /** Returns the watchers that wait for the catch-up thread, in the order in which they came. */
+    List<Watcher> waiting() {
+        return List.copyOf(waiting);
     }
 
     /** Whether a watcher waits to be served. */

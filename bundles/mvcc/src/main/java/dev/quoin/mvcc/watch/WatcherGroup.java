@@ -3,7 +3,7 @@ package dev.quoin.mvcc.watch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The synced watchers of one range, by filter. */
+/** The watchers of one range, by filter. */
 final class WatcherGroup {
 
     private final WatchRange range;

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The synced watchers, found by the key that changed. Guarded by the hub's lock. */
+/** Finds watchers by the key that changed. A watcher is in one index at a time. It is not thread-safe. */
 final class WatcherIndex {
 
     private final Map<ByteString, WatcherGroup> byKey = new HashMap<>();
@@ -14,6 +14,10 @@ final class WatcherIndex {
 
     boolean isEmpty() {
         return byKey.isEmpty() && byRange.isEmpty();
+    }
+
+    int groupCount() {
+        return byKey.size() + byRange.size();
     }
 
     void add(Watcher watcher) {

@@ -35,6 +35,9 @@ public final class ThreadWorkers implements Workers {
         private boolean woken;
         private boolean closed;
 
+        /** The time left until the wake-up that the step has asked for. Only the worker's thread uses it. */
+        private long delayNanos = Long.MAX_VALUE;
+
         ThreadWorker(String name, BooleanSupplier step) {
             this.name = name;
             this.step = step;
@@ -55,6 +58,11 @@ public final class ThreadWorkers implements Workers {
             } finally {
                 lock.unlock();
             }
+        }
+
+        @Override
+        public void wakeAfter(long millis) {
+            delayNanos = TimeUnit.MILLISECONDS.toNanos(millis);
         }
 
         private void run() {
@@ -79,9 +87,14 @@ public final class ThreadWorkers implements Workers {
         private boolean awaitWork() {
             lock.lock();
             try {
-                while (!woken && !closed) {
-                    changed.awaitUninterruptibly();
+                while (!woken && !closed && delayNanos > 0) {
+                    try {
+                        delayNanos = changed.awaitNanos(delayNanos);
+                    } catch (InterruptedException e) {
+                        LOG.debug("{} ignores an interrupt, which would close the store's files", name);
+                    }
                 }
+                delayNanos = Long.MAX_VALUE;
                 woken = false;
                 return !closed;
             } finally {

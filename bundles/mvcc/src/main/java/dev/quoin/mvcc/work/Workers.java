@@ -18,6 +18,9 @@ public interface Workers {
         /** Says that there is work. Any thread; returns at once. */
         void wake();
 
+        /** Wakes it after a delay, unless it is woken before. Only its own step calls this. */
+        void wakeAfter(long millis);
+
         /** Runs no further step, and waits for the present one to end, for a bounded time. */
         @Override
         void close();

@@ -53,7 +53,7 @@ class KeyEntryTest {
     @Test
     void isNoWordWithMoreOlderRevisionsThanALeafKeepsOfOneKey() {
         KeyEntry entry = put(5, 0, false, 5, 1);
-        for (int i = 1; i <= OlderRevisions.KEY_MAX; i++) {
+        for (int i = 1; i <= OlderRevisions.KEY_MAX.get(); i++) {
             entry.put(5 + i, 0, false, (created, version) -> 30);
             assertThat(entry.word()).isNotZero();
         }

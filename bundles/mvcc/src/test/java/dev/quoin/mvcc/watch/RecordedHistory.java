@@ -91,6 +91,16 @@ final class RecordedHistory implements History {
     }
 
     @Override
+    public long reclaimedRevision() {
+        return compactRevision();
+    }
+
+    @Override
+    public boolean isIncomplete(long revision) {
+        return false;
+    }
+
+    @Override
     public boolean failed() {
         return false;
     }

@@ -22,6 +22,10 @@ final class RecordingListener implements WatchListener {
     final List<Set<Long>> compactedAtProgress = new ArrayList<>();
 
     boolean full;
+
+    /** The number of batches after which it refuses. */
+    int batchesMax = Integer.MAX_VALUE;
+
     boolean acceptsPieces;
 
     @Override
@@ -31,7 +35,7 @@ final class RecordingListener implements WatchListener {
 
     @Override
     public synchronized boolean offer(long watchId, WatchEvents batch) {
-        if (full) {
+        if (full || batches.size() >= batchesMax) {
             return false;
         }
         if (watchId == -1) {

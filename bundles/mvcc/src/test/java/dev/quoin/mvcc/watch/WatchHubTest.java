@@ -307,7 +307,7 @@ class WatchHubTest {
 
     @Test
     void endsOnlyTheWatcherWhoseShareOfARevisionDoesNotFit() throws Exception {
-        hub.catchUp().revisionBytesMax = 5_600_000;
+        hub.catchUp().large.revisionBytesMax = 5_600_000;
         putMany("v".repeat(100_000));
         long all = stream.create(withPrevious("k", "l"));
         long most = stream.create(withPrevious("k1", "k6"));
@@ -334,7 +334,7 @@ class WatchHubTest {
         other.acceptsPieces = true;
         var second = hub.open(other);
         WatchSpec again = new WatchSpec(0, bytes("k"), bytes("l"), 3, false, false, true);
-        hub.catchUp().revisionBytesMax = 100_000;
+        hub.catchUp().large.revisionBytesMax = 100_000;
         long compressed = second.create(again);
         long refusing = stream.create(again);
         rounds();
@@ -343,7 +343,7 @@ class WatchHubTest {
                 .isEqualTo(listener.batches.get(0).events().encoded());
         assertThat(listener.compacted).containsOnlyKeys(refusing);
 
-        hub.catchUp().revisionBytesMax = 1_000;
+        hub.catchUp().large.revisionBytesMax = 1_000;
         long tooLarge = second.create(again);
         rounds();
         assertThat(other.compacted).containsOnlyKeys(tooLarge);
@@ -358,7 +358,7 @@ class WatchHubTest {
         long id = stream.create(new WatchSpec(0, bytes("k"), bytes("l"), 3, false, false, true));
         rounds();
         assertThat(listener.eventsOf(id)).hasSize(60).allMatch(event -> event.hasPrevKv());
-        assertThat(listener.batches).allMatch(batch -> batch.events().encoded().length < 2 * CatchUp.BYTES_MAX);
+        assertThat(listener.batches).allMatch(batch -> batch.events().encoded().length < 2 * CatchUp.BYTES_MAX.get());
     }
 
     private void putMany(String value) {

@@ -3,6 +3,7 @@ package dev.quoin.mvcc.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.mvcc.work.Workers.Worker;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +17,21 @@ class ThreadWorkersTest {
     private final CountDownLatch released = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicInteger steps = new AtomicInteger();
+
+    @Test
+    void runsAgainAfterTheDelayThatItsStepAsksFor() throws Exception {
+        CountDownLatch twice = new CountDownLatch(2);
+        CompletableFuture<Worker> self = new CompletableFuture<>();
+        try (Worker delayed = new ThreadWorkers().worker("delayed", () -> {
+            twice.countDown();
+            self.join().wakeAfter(1);
+            return false;
+        })) {
+            self.complete(delayed);
+            delayed.wake();
+            assertThat(twice.await(20, TimeUnit.SECONDS)).isTrue();
+        }
+    }
 
     @Test
     void closingDoesNotWaitForADiskThatHangs() throws Exception {

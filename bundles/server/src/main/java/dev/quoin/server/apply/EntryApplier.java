@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfState;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryApplier implements Applier {
 
-    private static final int GROUP_ENTRIES_MAX = 64;
-    private static final long GROUP_BYTES_MAX = 1 << 20;
+    private static final Threshold GROUP_ENTRIES_MAX = Threshold.count("apply-group-entries", 64);
+    private static final Threshold GROUP_BYTES_MAX = Threshold.bytes("apply-group-bytes", 1 << 20);
     private static final long NO_TERM = 0;
 
     private final Supplier<StateStore> store;
@@ -171,7 +172,7 @@ public final class EntryApplier implements Applier {
     private static int groupEnd(List<Entry> entries, int from) {
         int to = from;
         long bytes = 0;
-        while (to < entries.size() && to - from < GROUP_ENTRIES_MAX && bytes < GROUP_BYTES_MAX) {
+        while (to < entries.size() && to - from < GROUP_ENTRIES_MAX.get() && bytes < GROUP_BYTES_MAX.get()) {
             bytes += entries.get(to).size();
             to++;
         }

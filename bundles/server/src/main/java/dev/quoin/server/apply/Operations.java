@@ -3,6 +3,7 @@ package dev.quoin.server.apply;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.KeyRange;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Operations {
     /** Most bytes of key-values that are read into one response while it is applied. */
-    private static final int INLINE_BYTES_MAX = 64 << 10;
+    private static final Threshold INLINE_BYTES_MAX = Threshold.bytes("read-at-apply", 64 << 10);
 
     private static final LazyResponse NO_RANGE = LazyResponse.of(RangeResponse.getDefaultInstance());
 
@@ -119,7 +120,7 @@ final class Operations {
         ByteString end = KeyRanges.end(request.getRangeEnd());
         ResponseHeader header = Headers.inner(txn.revision());
         try {
-            if (end == null && inlineBytes < INLINE_BYTES_MAX) {
+            if (end == null && inlineBytes < INLINE_BYTES_MAX.get()) {
                 RangeResult result = txn.range(request.getKey(), null, request.getRevision(), 0, query.content());
                 RangeResponse response = query.single(result, header);
                 if (fitsInline(response)) {
@@ -134,7 +135,7 @@ final class Operations {
 
     private boolean fitsInline(MessageLite message) {
         inlineBytes += message.getSerializedSize();
-        return inlineBytes <= INLINE_BYTES_MAX;
+        return inlineBytes <= INLINE_BYTES_MAX.get();
     }
 
     private KeyRange openNewest(ByteString key, @Nullable ByteString end) throws BackendException {

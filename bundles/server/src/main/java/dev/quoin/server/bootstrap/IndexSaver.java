@@ -124,7 +124,7 @@ public final class IndexSaver implements Runnable {
         // Many small records show in the index's size rather than in the store's.
         long growth =
                 Math.max(now.store().sizeInUse() - last.bytesInUse(), REPLAY_FACTOR * (indexBytes - last.indexBytes()));
-        return growth >= Math.max(KeptIndex.LARGE_STORE_BYTES, indexBytes) / divisor;
+        return growth >= Math.max(KeptIndex.LARGE_STORE_BYTES.get(), indexBytes) / divisor;
     }
 
     /** Pins the state, which must be done on the apply thread, and passes the writing to {@code writer}. */

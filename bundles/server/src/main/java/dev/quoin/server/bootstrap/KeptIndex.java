@@ -8,6 +8,7 @@ import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.env.FileStart;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.IndexImage;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class KeptIndex implements MvccStores {
 
     /** A new process reads all records of a smaller store, which takes little time, and finds damage before the member serves. */
-    static final long LARGE_STORE_BYTES = 16 << 20;
+    static final Threshold LARGE_STORE_BYTES = Threshold.bytes("large-store", 16 << 20);
 
     private static final Logger LOG = LoggerFactory.getLogger(KeptIndex.class);
     private static final byte[] ID_KEY = "key-index".getBytes(StandardCharsets.UTF_8);
@@ -79,7 +80,7 @@ public final class KeptIndex implements MvccStores {
 
     /** Returns whether a new process would use a saved index of this store. */
     static boolean isLarge(StateStore store) {
-        return store.durable() && store.sizeInUse() >= LARGE_STORE_BYTES;
+        return store.durable() && store.sizeInUse() >= LARGE_STORE_BYTES.get();
     }
 
     /** Returns whether a large store was opened with a saved index, so that its records may not have been verified. */

@@ -1,6 +1,7 @@
 package dev.quoin.server.raft;
 
 import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.server.concurrent.MemberExecutors;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApplyLoop {
 
     /** The most entries that are applied on the caller's thread. */
-    private static final int INLINE_ENTRIES_MAX = 8;
+    private static final Threshold INLINE_ENTRIES_MAX = Threshold.count("inline-apply", 8);
 
     /**
      * The most groups of entries that may be queued while a snapshot is installed or the store is slow. Beyond this or
@@ -51,7 +52,7 @@ public final class ApplyLoop {
         if (closed) {
             return true;
         }
-        if (entries.size() > INLINE_ENTRIES_MAX || queued.get() != 0 || !applying.tryLock()) {
+        if (entries.size() > INLINE_ENTRIES_MAX.get() || queued.get() != 0 || !applying.tryLock()) {
             return false;
         }
         try {

@@ -3,6 +3,7 @@ package dev.quoin.server.read;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The second pass over a {@link LazyResponse} whose size is known: its protobuf encoding, a piece at a time. */
 final class EncodedPieces implements Pieces<ByteString> {
     /** A piece ends with the key-value that takes it beyond this. */
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final Threshold PIECE_BYTES = Threshold.bytes("response-piece", 256 << 10);
 
     private final LazyResponse answer;
     private final Readers readers;
@@ -58,9 +59,9 @@ final class EncodedPieces implements Pieces<ByteString> {
     private ByteString encode() throws CompactedException, IOException {
         // A rope of arrays of the exact sizes: each value is copied once.
         ByteString bytes = ByteString.EMPTY;
-        while (bytes.size() < PIECE_BYTES && (left > 0 || !segments.isEmpty())) {
+        while (bytes.size() < PIECE_BYTES.get() && (left > 0 || !segments.isEmpty())) {
             if (left > 0) {
-                bytes = bytes.concat(keyValues(Objects.requireNonNull(pass), PIECE_BYTES - bytes.size()));
+                bytes = bytes.concat(keyValues(Objects.requireNonNull(pass), PIECE_BYTES.get() - bytes.size()));
                 continue;
             }
             LazyResponse.Segment segment = segments.remove();

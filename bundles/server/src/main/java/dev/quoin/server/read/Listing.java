@@ -3,6 +3,7 @@ package dev.quoin.server.read;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.server.MemberException;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A response with the key-values of one range: that of a range, or of a write with {@code prev_kv}. One thread at a time. */
 public final class Listing extends LazyResponse {
     /** The size of the response is estimated whenever this many more bytes have been kept. */
-    private static final long SAMPLE_BYTES = 128 << 10;
+    private static final Threshold SAMPLE_BYTES = Threshold.bytes("size-sample", 128 << 10);
 
     private final KeyRange range;
     private final Query query;
@@ -98,7 +99,7 @@ public final class Listing extends LazyResponse {
             listedBytes += bytes;
             if (budget.keep(bytes) && keyValue != null) {
                 kept.add(keyValue);
-                if (asStored && listedBytes - sampledBytes >= SAMPLE_BYTES) {
+                if (asStored && listedBytes - sampledBytes >= SAMPLE_BYTES.get()) {
                     sampledBytes = listedBytes;
                     budget.expect(listedBytes / listed * (Math.min(query.limit(), count()) - listed));
                 }

@@ -2,6 +2,7 @@ package dev.quoin.server.read;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.KeyRange;
@@ -25,7 +26,7 @@ public final class RangeChunks implements Pieces<RangeStreamResponse> {
     private static final int FIRST_KEYS = 10;
 
     /** A chunk ends with the key-value that takes it beyond this. */
-    static final int CHUNK_BYTES = 1 << 20;
+    static final Threshold CHUNK_BYTES = Threshold.bytes("range-chunk", 1 << 20);
 
     private final Supplier<MvccStore> store;
     private final Query query;
@@ -93,7 +94,7 @@ public final class RangeChunks implements Pieces<RangeStreamResponse> {
             if (sent == query.limit()) {
                 return last(response.setMore(true).setCount(sentBefore + range.count()));
             }
-            if (sent - sentBefore == keysMax || bytes >= CHUNK_BYTES) {
+            if (sent - sentBefore == keysMax || bytes >= CHUNK_BYTES.get()) {
                 from = ByteString.copyFrom(keyValue.getKey().asReadOnlyByteBuffer());
                 keysMax = 2 * (sent - sentBefore);
                 return response.build();

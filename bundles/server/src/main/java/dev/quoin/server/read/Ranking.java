@@ -2,6 +2,7 @@ package dev.quoin.server.read;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.mvcc.CompactedException;
@@ -27,12 +28,12 @@ final class Ranking implements AutoCloseable {
     private static final int RANK_BYTES = 56;
 
     /** Only this prefix of a value is kept; values with equal prefixes are read again to be compared. */
-    private static final int PREFIX_BYTES = 128;
+    private static final Threshold PREFIX_BYTES = Threshold.bytes("sort-prefix", 128);
 
     private static final int ARRAY_HEAD_BYTES = 24;
 
     /** Ranks that are gathered beyond twice the limit before the surplus is dropped. */
-    private static final int SURPLUS_MIN = 256;
+    private static final Threshold SURPLUS_MIN = Threshold.count("sort-surplus", 256);
 
     private static final byte[] NO_PREFIX = {};
 
@@ -70,8 +71,8 @@ final class Ranking implements AutoCloseable {
             if (query.passes(keyValue)) {
                 passed++;
                 ranks.add(rank(keyValue));
-                reserve((long) ranks.size() * (RANK_BYTES + (byValue ? ARRAY_HEAD_BYTES + PREFIX_BYTES : 0)));
-                if ((ranks.size() - SURPLUS_MIN) / 2 > query.limit()) {
+                reserve((long) ranks.size() * (RANK_BYTES + (byValue ? ARRAY_HEAD_BYTES + PREFIX_BYTES.get() : 0)));
+                if ((ranks.size() - SURPLUS_MIN.get()) / 2 > query.limit()) {
                     sort();
                 }
             }
@@ -110,7 +111,7 @@ final class Ranking implements AutoCloseable {
                 };
         ByteString value = keyValue.getValue();
         byte[] prefix = byValue
-                ? value.substring(0, Math.min(value.size(), PREFIX_BYTES)).toByteArray()
+                ? value.substring(0, Math.min(value.size(), PREFIX_BYTES.get())).toByteArray()
                 : NO_PREFIX;
         return new Rank(number, prefix, keyValue.getModRevision(), cursor.position());
     }
@@ -132,7 +133,7 @@ final class Ranking implements AutoCloseable {
 
     private int compareValues(Rank a, Rank b) {
         int order = Arrays.compareUnsigned(a.prefix, b.prefix);
-        if (order != 0 || a.prefix.length < PREFIX_BYTES) {
+        if (order != 0 || a.prefix.length < PREFIX_BYTES.get()) {
             return order;
         }
         try {

@@ -1,11 +1,12 @@
 package dev.quoin.server.read;
 
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.server.Reply;
 
 /** The limits of the first pass over a {@link LazyResponse}: time, in slices, and the memory that the reply grants. */
 final class ReadBudget {
     /** Bytes read after which other reads get their turn: a few milliseconds. */
-    private static final long SLICE_BYTES = 4 << 20;
+    private static final Threshold SLICE_BYTES = Threshold.bytes("read-slice", 4 << 20);
 
     /** The fixed cost of reading a key-value, as the number of bytes that take as long to read. */
     private static final int READ_COST_BYTES = 1024;
@@ -14,12 +15,12 @@ final class ReadBudget {
     private static final int OBJECT_BYTES = 160;
 
     /** Memory that a response may take without a reservation; less than the call itself takes. */
-    private static final int FREE_BYTES = 1024;
+    private static final Threshold FREE_BYTES = Threshold.bytes("unreserved-response", 1024);
 
     private final Reply<?> reply;
     private long sliceBytes;
     private long keptBytes;
-    private long grantedBytes = FREE_BYTES;
+    private long grantedBytes = FREE_BYTES.get();
     private long listedBytes;
     private boolean keeping = true;
 
@@ -36,7 +37,7 @@ final class ReadBudget {
     }
 
     boolean sliceEnded() {
-        return sliceBytes >= SLICE_BYTES;
+        return sliceBytes >= SLICE_BYTES.get();
     }
 
     /** Adds a key-value to the response, and returns whether it may stay in memory. After the first false none may. */

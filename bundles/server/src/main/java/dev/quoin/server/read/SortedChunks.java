@@ -56,7 +56,7 @@ public final class SortedChunks implements Pieces<RangeStreamResponse> {
     private RangeResponse read() throws CompactedException, BackendException {
         RangeResponse.Builder response = RangeResponse.newBuilder();
         // A chunk is bounded by the bytes read, not by those sent: keys_only still reads the values.
-        for (long bytes = 0; bytes < RangeChunks.CHUNK_BYTES; sent++) {
+        for (long bytes = 0; bytes < RangeChunks.CHUNK_BYTES.get(); sent++) {
             KeyValue keyValue = ranking.get(sent);
             if (keyValue == null) {
                 response.setHeader(header).setCount(ranking.count()).setMore(ranking.more());

@@ -3,6 +3,7 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.DigestChannel;
@@ -39,7 +40,7 @@ public final class Checkpoints {
     private static final int SECTOR_BYTES = 512;
 
     /** A smaller database is copied in a fraction of a second. */
-    private static final long LINKED_BYTES_MIN = 32L << 20;
+    private static final Threshold LINKED_BYTES_MIN = Threshold.bytes("linked-checkpoint", 32 << 20);
 
     /** Bytes between two syncs. One large sync at the end would stall the WAL's syncs. */
     private static final long UNSYNCED_BYTES_MAX = 4L << 20;
@@ -131,7 +132,7 @@ public final class Checkpoints {
      */
     public boolean isLargeWithoutDigest(Path database) throws IOException {
         try (DiskFile file = disk.openReadOnly(database)) {
-            return file.size() >= LINKED_BYTES_MIN && file.size() % SECTOR_BYTES == 0;
+            return file.size() >= LINKED_BYTES_MIN.get() && file.size() % SECTOR_BYTES == 0;
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.jvm.Threshold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +21,8 @@ final class CopiedRecords implements BackendSnapshot {
     private static final long BYTES_PER_LOG_LINE = 256 << 20;
 
     // A transaction is on the heap until it ends.
-    private static final int PAIRS_PER_TXN = 1_000;
-    private static final int BYTES_PER_TXN = 1 << 20;
+    private static final Threshold PAIRS_PER_TXN = Threshold.count("import-records", 1_000);
+    private static final Threshold BYTES_PER_TXN = Threshold.bytes("import-bytes", 1 << 20);
 
     private final BackendSnapshot image;
     private final StateStore store;
@@ -102,7 +103,7 @@ final class CopiedRecords implements BackendSnapshot {
             }
             copied++;
             txnBytes += key.length + value.length;
-            if (copied % PAIRS_PER_TXN == 0 || txnBytes >= BYTES_PER_TXN) {
+            if (copied % PAIRS_PER_TXN.get() == 0 || txnBytes >= BYTES_PER_TXN.get()) {
                 endTxn();
             }
             bytes += key.length + value.length;

@@ -5,6 +5,7 @@ import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchStream;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,14 @@ public final class CurrentState {
         state.store().checkpointBy(writer);
     }
 
-    public synchronized WatchStream watch(WatchListener listener) {
-        ResumingWatchStream stream = new ResumingWatchStream(listener, () -> state.keyValues(), this::forget);
+    /**
+     * Opens a stream that moves to each new store.
+     *
+     * @param keepsTombstones whether the compactions of all members keep the deletions at their own revision
+     */
+    public synchronized WatchStream watch(WatchListener listener, BooleanSupplier keepsTombstones) {
+        ResumingWatchStream stream =
+                new ResumingWatchStream(listener, () -> state.keyValues(), keepsTombstones, this::forget);
         streams.add(stream);
         return stream;
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -29,6 +30,7 @@ final class ResumingWatchStream implements WatchStream {
 
     private final WatchListener listener;
     private final Supplier<MvccStore> current;
+    private final BooleanSupplier keepsTombstones;
     private final Consumer<ResumingWatchStream> closed;
     private final TreeMap<Long, WatchSpec> watchers = new TreeMap<>();
 
@@ -44,9 +46,15 @@ final class ResumingWatchStream implements WatchStream {
     /** Whether a request for the stream's progress is unanswered. */
     private volatile boolean progressOwed;
 
-    ResumingWatchStream(WatchListener listener, Supplier<MvccStore> current, Consumer<ResumingWatchStream> closed) {
+    /** @param keepsTombstones whether the compactions of all members keep the deletions at their own revision */
+    ResumingWatchStream(
+            WatchListener listener,
+            Supplier<MvccStore> current,
+            BooleanSupplier keepsTombstones,
+            Consumer<ResumingWatchStream> closed) {
         this.listener = listener;
         this.current = current;
+        this.keepsTombstones = keepsTombstones;
         this.closed = closed;
         this.store = current.get();
         this.stream = store.watch(new Noting());
@@ -60,6 +68,9 @@ final class ResumingWatchStream implements WatchStream {
         MvccStore into = current.get();
         if (!ended && !into.equals(store)) {
             leave();
+            if (into.compactRevision() > store.compactRevision() && !keepsTombstones.getAsBoolean()) {
+                cancelAt(into.compactRevision());
+            }
             enter(into);
         }
     }
@@ -71,6 +82,16 @@ final class ResumingWatchStream implements WatchStream {
         stream.close();
         watchers.keySet().retainAll(next.keySet());
         leaving = false;
+    }
+
+    /** Cancels the watchers that need a revision whose deletions may be gone. The new store would let them start there. */
+    private void cancelAt(long compacted) {
+        for (Long id : List.copyOf(watchers.keySet())) {
+            if (next.remove(id, compacted)) {
+                watchers.remove(id);
+                listener.compacted(id, compacted + 1);
+            }
+        }
     }
 
     private void enter(MvccStore into) {

@@ -1,6 +1,7 @@
 package dev.quoin.server.snapshot;
 
 import dev.quoin.api.backend.StoreFiles;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.IndexImage;
 import java.io.EOFException;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class StoreStream {
     static final String INDEX = "index";
     static final byte OF_STORE = 0;
     static final byte OF_INDEX = 1;
-    private static final int PART_BYTES = 256 << 10;
+    private static final Threshold PART_BYTES = Threshold.bytes("transfer-part", 256 << 10);
 
     private final WritableByteChannel target;
     private final LongConsumer progress;
@@ -60,7 +61,7 @@ public final class StoreStream {
                 .putShort((short) format.length)
                 .put(format)
                 .flip());
-        ByteBuffer buffer = ByteBuffer.allocate(PART_BYTES);
+        ByteBuffer buffer = ByteBuffer.allocate(PART_BYTES.get());
         files.forEach((name, size, content) -> stream.file(name, size, content, buffer));
         stream.begin(INDEX, OF_INDEX);
         index.writeTo(stream.new Content());
@@ -71,7 +72,7 @@ public final class StoreStream {
     private void file(String name, long size, ReadableByteChannel content, ByteBuffer buffer) throws IOException {
         begin(name, OF_STORE);
         for (long left = size; left > 0; left -= buffer.limit()) {
-            buffer.clear().limit((int) Math.min(left, PART_BYTES));
+            buffer.clear().limit((int) Math.min(left, PART_BYTES.get()));
             if (content.read(buffer) < 0) {
                 throw new EOFException(name + " ends " + left + " bytes early");
             }

@@ -69,7 +69,7 @@ class KeptIndexTest {
 
     @Test
     void everyProcessUsesTheIndexOfALargeStoreAndAddsTheNewerRecords() throws Exception {
-        store.pretendSize(KeptIndex.LARGE_STORE_BYTES);
+        store.pretendSize(KeptIndex.LARGE_STORE_BYTES.get());
         KeptIndex index = of("two");
         try (MvccStore killed = index.open(store, OPTIONS)) {
             assertThat(index.unverified()).isTrue();
@@ -89,7 +89,7 @@ class KeptIndexTest {
     void aStoreThatWasFilledFromAnImageIsRead() throws Exception {
         MapStore rebuilt = new MapStore();
         ImageImport.copy(store.pin(), rebuilt);
-        rebuilt.pretendSize(KeptIndex.LARGE_STORE_BYTES);
+        rebuilt.pretendSize(KeptIndex.LARGE_STORE_BYTES.get());
         of("one").open(rebuilt, OPTIONS).close();
         assertThat(stores.byIndex).isZero();
         assertThat(disk.exists(DIRECTORY.keptIndex())).isFalse();
@@ -113,7 +113,7 @@ class KeptIndexTest {
             IndexSaver saver = saver(index, keyValues);
             assertThat(saves(saver)).isFalse();
             for (int size = 1; size <= 2; size++) {
-                store.pretendSize(size * KeptIndex.LARGE_STORE_BYTES);
+                store.pretendSize((long) size * KeptIndex.LARGE_STORE_BYTES.get());
                 assertThat(saves(saver)).isTrue();
                 put(keyValues, 0);
                 assertThat(saves(saver)).isFalse();
@@ -135,7 +135,7 @@ class KeptIndexTest {
 
     @Test
     void anIndexThatGrowsFasterThanItsStoreIsSaved() throws Exception {
-        store.pretendSize(KeptIndex.LARGE_STORE_BYTES);
+        store.pretendSize(KeptIndex.LARGE_STORE_BYTES.get());
         KeptIndex index = of("two");
         try (MvccStore keyValues = index.open(store, OPTIONS)) {
             IndexSaver saver = saver(index, keyValues);
@@ -151,7 +151,7 @@ class KeptIndexTest {
 
     @Test
     void aCanceledSaveLeavesTheEarlierFileInUse() throws Exception {
-        store.pretendSize(KeptIndex.LARGE_STORE_BYTES);
+        store.pretendSize(KeptIndex.LARGE_STORE_BYTES.get());
         KeptIndex index = of("two");
         try (MvccStore keyValues = index.open(store, OPTIONS)) {
             AtomicInteger polls = new AtomicInteger();

@@ -96,7 +96,7 @@ class ListingTest {
                         while (!chunks.finished()) {
                             FutureReply<RangeStreamResponse> chunk = new FutureReply<>();
                             chunks.next(chunk);
-                            assertThat(chunk.join().getSerializedSize()).isLessThan(2 * RangeChunks.CHUNK_BYTES);
+                            assertThat(chunk.join().getSerializedSize()).isLessThan(2 * RangeChunks.CHUNK_BYTES.get());
                             merged.mergeFrom(chunk.join().getRangeResponse());
                         }
                     }

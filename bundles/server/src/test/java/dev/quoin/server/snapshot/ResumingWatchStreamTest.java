@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A stream whose store, at revision 2, is replaced by one at revision 5. */
 class ResumingWatchStreamTest implements WatchListener {
@@ -25,6 +27,7 @@ class ResumingWatchStreamTest implements WatchListener {
     private KeyValueState current;
     private ResumingWatchStream stream;
     private volatile boolean full;
+    private boolean keepsTombstones;
 
     @BeforeEach
     void open() throws IOException {
@@ -35,7 +38,7 @@ class ResumingWatchStreamTest implements WatchListener {
             after.put("k", Integer.toString(revision));
         }
         current = before;
-        stream = new ResumingWatchStream(this, () -> current.keyValues, closed -> {});
+        stream = new ResumingWatchStream(this, () -> current.keyValues, () -> keepsTombstones, closed -> {});
     }
 
     @AfterEach
@@ -66,6 +69,16 @@ class ResumingWatchStreamTest implements WatchListener {
         stream.create(fromNow());
         stream.follow();
         stream.requestProgress(-1);
+        assertThat(next()).isEqualTo("progress 5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, compacted 4", "true, 3 events"})
+    void continuesAtTheCompactedRevisionOnlyIfItsDeletionsAreKept(boolean kept, String response) throws Exception {
+        keepsTombstones = kept;
+        after.compact(3);
+        replaceWhileProgressIsOwed();
+        assertThat(next()).isEqualTo(response);
         assertThat(next()).isEqualTo("progress 5");
     }
 

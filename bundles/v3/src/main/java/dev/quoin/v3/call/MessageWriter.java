@@ -1,6 +1,7 @@
 package dev.quoin.v3.call;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.jvm.Threshold;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.internal.AbstractServerStream;
@@ -22,6 +23,8 @@ import java.util.function.Supplier;
 public final class MessageWriter {
     /** Bytes in one buffer, and bytes that may wait in the transport before the call is not ready. */
     private static final int PART_BYTES = 64 << 10;
+
+    private static final Threshold PART_BYTES_MAX = Threshold.bytes("message-part", PART_BYTES);
 
     /** Size of gRPC's message prefix: a compression flag and the message's length. */
     private static final int PREFIX_BYTES = 5;
@@ -88,7 +91,7 @@ public final class MessageWriter {
     /** Writes while the call is ready, and returns whether all added bytes have been written. */
     public boolean write() {
         while (!pending.isEmpty() && call.isReady()) {
-            int size = Math.min(PART_BYTES, pending.size());
+            int size = Math.min(PART_BYTES_MAX.get(), pending.size());
             WritableBuffer buffer = allocator.allocate(size);
             byte[] part = PART.get();
             pending.substring(0, size).copyTo(part, 0);

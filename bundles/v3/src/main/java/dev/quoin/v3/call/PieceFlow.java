@@ -1,5 +1,6 @@
 package dev.quoin.v3.call;
 
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
@@ -12,7 +13,7 @@ import io.grpc.Status;
  */
 final class PieceFlow<T> implements Reply<T> {
     /** Bytes that may wait in the transport when the next piece is asked for. */
-    static final int READY_BYTES = 128 << 10;
+    static final Threshold READY_BYTES = Threshold.bytes("unsent-response", 128 << 10);
 
     /**
      * Memory reserved for a piece until its size is known. Most pieces need a quarter of this, but a large value is not

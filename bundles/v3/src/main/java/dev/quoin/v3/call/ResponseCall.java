@@ -1,6 +1,7 @@
 package dev.quoin.v3.call;
 
 import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.Member;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResponseCall.class);
-    private static final long WHOLE_BYTES_MAX = 32 << 20;
+    private static final Threshold WHOLE_BYTES_MAX = Threshold.bytes("whole-response", 32 << 20);
 
     final ServerCall<Q, R> call;
     final EventLoop loop;
@@ -155,7 +156,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
 
     /** Returns the size above which a response is sent in pieces, if that is possible. */
     final long wholeBytesMax() {
-        return Math.min(WHOLE_BYTES_MAX, memory.budget().limit() / 16);
+        return Math.min(WHOLE_BYTES_MAX.get(), memory.budget().limit() / 16);
     }
 
     /** Opens a charge for a response that is built and waits for memory to be sent in. */
@@ -185,7 +186,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
     final <T> PieceFlow<T> flow(Pieces<T> pieces, PieceFlow.Sink<T> sink) {
         PieceFlow<T> begun = new PieceFlow<>(pieces, sink, this);
         flow = begun;
-        call.setOnReadyThreshold(PieceFlow.READY_BYTES);
+        call.setOnReadyThreshold(PieceFlow.READY_BYTES.get());
         return begun;
     }
 

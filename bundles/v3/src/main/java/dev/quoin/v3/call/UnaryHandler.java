@@ -2,6 +2,7 @@ package dev.quoin.v3.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.Member;
@@ -23,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /** Answers calls of one request and one response. */
 final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
     /** A response up to this size is covered by the charge of its call. */
-    private static final int UNCOUNTED_BYTES_MAX = 1024;
+    private static final Threshold UNCOUNTED_BYTES_MAX = Threshold.bytes("uncharged-response", 1024);
 
     /** A larger response that is built whole tends to reach the old generation, which costs more than sending it in pieces. */
-    private static final long SHORT_LIVED_BYTES_MAX = 4 << 20;
+    private static final Threshold SHORT_LIVED_BYTES_MAX = Threshold.bytes("preferred-pieces", 4 << 20);
 
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
@@ -80,7 +81,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
 
         @Override
         public boolean prefersPieces(long bytes) {
-            return bytes > Math.min(SHORT_LIVED_BYTES_MAX, wholeBytesMax()) && MessageWriter.supported(call);
+            return bytes > Math.min(SHORT_LIVED_BYTES_MAX.get(), wholeBytesMax()) && MessageWriter.supported(call);
         }
 
         @Override
@@ -123,7 +124,8 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             if (ended()) {
                 return;
             }
-            if (!(response instanceof MessageLite message) || message.getSerializedSize() <= UNCOUNTED_BYTES_MAX) {
+            if (!(response instanceof MessageLite message)
+                    || message.getSerializedSize() <= UNCOUNTED_BYTES_MAX.get()) {
                 sendWhole(response);
                 return;
             }
@@ -164,7 +166,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             MemoryBudget budget = responseMemory().budget();
             // A whole response is copied into direct memory, which the caches of values share.
             boolean inParts = bytes > wholeBytesMax()
-                    || (bytes > PieceFlow.READY_BYTES && budget.used() > budget.limit() / 4)
+                    || (bytes > PieceFlow.READY_BYTES.get() && budget.used() > budget.limit() / 4)
                     || (bytes > MemoryBudget.SMALL_BYTES && budget.isShort());
             if (inParts && MessageWriter.supported(call)) {
                 flow(new NoMorePieces(), sink(bytes)).done(message.toByteString());

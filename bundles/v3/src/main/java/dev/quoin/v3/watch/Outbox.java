@@ -1,6 +1,7 @@
 package dev.quoin.v3.watch;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.v3.call.MessageWriter;
 import io.grpc.ServerCall;
 import java.util.ArrayDeque;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Outbox {
     /** Bytes that may wait in the transport before the stream holds back. */
-    static final int READY_BYTES = 256 << 10;
+    static final Threshold READY_BYTES = Threshold.bytes("watch-frame", 256 << 10);
 
     private final ServerCall<?, Frame> call;
     private final ArrayDeque<Outgoing> frames = new ArrayDeque<>(2);
@@ -51,7 +52,7 @@ final class Outbox {
                 handedOver = 0;
                 return true;
             }
-            if (frame instanceof Frame whole && (whole.size() <= READY_BYTES || !MessageWriter.supported(call))) {
+            if (frame instanceof Frame whole && (whole.size() <= READY_BYTES.get() || !MessageWriter.supported(call))) {
                 call.sendMessage(whole);
                 handedOver = MessageWriter.supported(call) ? 0 : whole.size();
             } else if (!writeParts(frame)) {

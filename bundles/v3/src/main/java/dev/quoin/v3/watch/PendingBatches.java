@@ -1,5 +1,6 @@
 package dev.quoin.v3.watch;
 
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.EventPieces;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.rpc.mvccpb.Event;
@@ -17,20 +18,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingBatches {
 
-    /** Batches that a stream holds at most. */
-    static final int BATCHES_MAX = 256;
+    /** Batches that a stream holds at most, beyond one for each watcher: a single revision may concern them all. */
+    static final Threshold BATCHES_MAX = Threshold.count("queued-batches", 256);
+
+    /** The heap of a small batch beside its keys and values. */
+    private static final int OBJECT_BYTES = 320;
 
     /** Queued bytes at which further batches are refused. The batch that crosses this limit is still accepted. */
-    static final int BYTES_MAX = 4 << 20;
+    static final Threshold BYTES_MAX = Threshold.bytes("queued-bytes", 4 << 20);
 
     /** Queue length at which a stream counts as lagging. Consecutive batches of one watcher are then merged into one response. */
-    static final int BEHIND = 8;
+    static final Threshold BEHIND = Threshold.count("merge-batches", 8);
 
     /** Batches above this size are not merged into one response: by default clients accept at most 4 MiB. */
-    static final int SHARED_BYTES_MAX = 1 << 20;
+    static final Threshold SHARED_BYTES_MAX = Threshold.bytes("merged-bytes", 1 << 20);
 
     /** The size of a batch with at most this many events is estimated, so that encoding is left to the event loop. */
-    private static final int FEW = 4;
+    private static final Threshold FEW = Threshold.count("estimated-events", 4);
 
     /**
      * The content of one response to a watcher.
@@ -56,12 +60,18 @@ final class PendingBatches {
 
     private final ArrayDeque<Batch> queue = new ArrayDeque<>();
     private long bytes;
+    private int watchers;
     private boolean refused;
     private boolean announced;
     private boolean closed;
 
+    /** Records that the stream has gained watchers, or lost some if the number is negative. */
+    synchronized void addWatchers(int count) {
+        watchers += count;
+    }
+
     synchronized boolean isFull() {
-        return queue.size() >= BATCHES_MAX || bytes >= BYTES_MAX;
+        return queue.size() >= BATCHES_MAX.get() + watchers || bytes >= BYTES_MAX.get();
     }
 
     /** Queues a batch, or returns false if the queue is full. */
@@ -71,11 +81,16 @@ final class PendingBatches {
             return false;
         }
         if (!closed) {
-            long size = size(batch);
+            long size = cost(batch);
             queue.add(new Batch(watchId, List.of(batch), size, 0));
             bytes += size;
         }
         return true;
+    }
+
+    /** Returns the bytes that a batch would add. In a long queue these include its objects. */
+    synchronized long cost(WatchEvents batch) {
+        return size(batch) + (queue.size() < BATCHES_MAX.get() ? 0 : OBJECT_BYTES);
     }
 
     /** Records that the caller has refused a batch, so that the stream is resumed later. */
@@ -120,7 +135,7 @@ final class PendingBatches {
      * the same watcher are merged into it.
      */
     synchronized @Nullable Batch poll() {
-        boolean behind = queue.size() >= BEHIND;
+        boolean behind = queue.size() >= BEHIND.get();
         Batch batch = queue.poll();
         if (batch == null) {
             return null;
@@ -144,7 +159,7 @@ final class PendingBatches {
     }
 
     private static boolean shares(Batch next, Batch first, long sum) {
-        return next.watchId() == first.watchId() && next.hasEvents() && sum + next.bytes() <= SHARED_BYTES_MAX;
+        return next.watchId() == first.watchId() && next.hasEvents() && sum + next.bytes() <= SHARED_BYTES_MAX.get();
     }
 
     /** Drops the queued batches with this watch ID, and returns whether there were any. */
@@ -176,9 +191,9 @@ final class PendingBatches {
     static long size(WatchEvents batch) {
         if (batch instanceof EventPieces large) {
             // However well it is compressed, it must count as too large to be merged with another batch.
-            return Math.max(large.heapBytes(), SHARED_BYTES_MAX + 1L);
+            return Math.max(large.heapBytes(), SHARED_BYTES_MAX.get() + 1L);
         }
-        if (batch.events().size() > FEW) {
+        if (batch.events().size() > FEW.get()) {
             return batch.encoded().length;
         }
         long size = 0;

@@ -49,18 +49,23 @@ final class StreamMemory {
     /** Charges a watcher. Returns why it is refused, or null. */
     @Nullable
     String addWatcher(int bytes) {
-        return watchers.tryAdd(bytes) ? null : Refusals.reason(watchers, 0);
+        if (!watchers.tryAdd(bytes)) {
+            return Refusals.reason(watchers, 0);
+        }
+        pending.addWatchers(1);
+        return null;
     }
 
     void removeWatcher(int bytes) {
         watchers.add(-bytes);
+        pending.addWatchers(-1);
     }
 
     /** Charges a batch and queues it, or returns false. A flush must follow either way. Any thread. */
     synchronized boolean offer(long watchId, WatchEvents batch) {
         boolean current =
                 !batch.events().isEmpty() && batch.events().get(0).getKv().getModRevision() >= batch.revision();
-        return !pending.isFull() && events.tryAdd(PendingBatches.size(batch), current) && pending.offer(watchId, batch);
+        return !pending.isFull() && events.tryAdd(pending.cost(batch), current) && pending.offer(watchId, batch);
     }
 
     /** Updates the charge after a flush, to cover the pending batches and {@code unwrittenBytes}. Called on the event loop. */

@@ -83,7 +83,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         if (requiresLeader) {
             shared.leader.add(this);
         }
-        call.setOnReadyThreshold(Outbox.READY_BYTES);
+        call.setOnReadyThreshold(Outbox.READY_BYTES.get());
         call.sendHeaders(new Metadata());
         readOn();
     }

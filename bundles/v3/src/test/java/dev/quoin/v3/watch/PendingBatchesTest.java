@@ -16,15 +16,26 @@ class PendingBatchesTest {
 
     @Test
     void refusesWhatIsTooManyBatches() {
-        for (int i = 0; i < PendingBatches.BATCHES_MAX; i++) {
+        for (int i = 0; i < PendingBatches.BATCHES_MAX.get(); i++) {
             assertThat(pending.offer(1, batch(1))).isTrue();
         }
         assertThat(pending.offer(1, batch(1))).isFalse();
     }
 
     @Test
+    void takesOneMoreBatchForEachWatcherAndCountsItsObjects() {
+        pending.addWatchers(1_000);
+        for (int i = 0; i < PendingBatches.BATCHES_MAX.get() + 1_000; i++) {
+            assertThat(pending.offer(i, batch(1))).isTrue();
+        }
+        assertThat(pending.offer(1, batch(1))).isFalse();
+        assertThat(pending.bytes()).isGreaterThan(300_000);
+    }
+
+    @Test
     void refusesWhatIsTooManyBytes() {
-        assertThat(pending.offer(1, large(1, PendingBatches.BYTES_MAX - 10))).isTrue();
+        assertThat(pending.offer(1, large(1, PendingBatches.BYTES_MAX.get() - 10)))
+                .isTrue();
         assertThat(pending.offer(2, large(10, 1000))).isTrue();
         assertThat(pending.offer(3, batch(0))).isFalse();
         pending.poll();
@@ -33,7 +44,7 @@ class PendingBatchesTest {
 
     @Test
     void resumesOnceAfterARefusalWhenEmpty() {
-        pending.offer(1, large(1, PendingBatches.BYTES_MAX));
+        pending.offer(1, large(1, PendingBatches.BYTES_MAX.get()));
         assertThat(pending.takeResume()).isFalse();
         pending.offer(1, batch(1));
         assertThat(pending.takeResume()).isFalse();
@@ -56,7 +67,7 @@ class PendingBatchesTest {
 
     @Test
     void dropsWhatIsLeftForACancelledWatcher() {
-        pending.offer(1, large(1, PendingBatches.BYTES_MAX));
+        pending.offer(1, large(1, PendingBatches.BYTES_MAX.get()));
         pending.compacted(2, 5);
         pending.drop(1);
         PendingBatches.Batch left = pending.poll();
@@ -66,10 +77,10 @@ class PendingBatchesTest {
 
     @Test
     void givesEachBatchItsResponseWhileTheStreamKeepsUp() {
-        for (int i = 1; i < PendingBatches.BEHIND; i++) {
+        for (int i = 1; i < PendingBatches.BEHIND.get(); i++) {
             pending.offer(1, batch(1));
         }
-        for (int i = 1; i < PendingBatches.BEHIND; i++) {
+        for (int i = 1; i < PendingBatches.BEHIND.get(); i++) {
             assertThat(batchesInNextResponse()).isEqualTo(1);
         }
         assertThat(pending.poll()).isNull();
@@ -77,13 +88,13 @@ class PendingBatchesTest {
 
     @Test
     void putsWhatAWatcherWaitsForIntoOneResponseOnceTheStreamIsBehind() {
-        for (int i = 0; i < PendingBatches.BEHIND; i++) {
+        for (int i = 0; i < PendingBatches.BEHIND.get(); i++) {
             pending.offer(1, batch(1));
         }
         pending.offer(2, batch(1));
         pending.offer(2, batch(0));
         pending.compacted(2, 5);
-        assertThat(batchesInNextResponse()).isEqualTo(PendingBatches.BEHIND);
+        assertThat(batchesInNextResponse()).isEqualTo(PendingBatches.BEHIND.get());
         assertThat(pending.poll()).extracting(PendingBatches.Batch::watchId).isEqualTo(2L);
         assertThat(batchesInNextResponse()).isEqualTo(1);
         assertThat(pending.poll()).isEqualTo(new PendingBatches.Batch(2, List.of(), 0, 5));
@@ -91,11 +102,11 @@ class PendingBatchesTest {
 
     @Test
     void leavesOutOfAResponseWhatWouldMakeItTooLarge() {
-        for (int i = 0; i < PendingBatches.BEHIND; i++) {
-            pending.offer(1, large(1, PendingBatches.SHARED_BYTES_MAX / 3 + 1));
+        for (int i = 0; i < PendingBatches.BEHIND.get(); i++) {
+            pending.offer(1, large(1, PendingBatches.SHARED_BYTES_MAX.get() / 3 + 1));
         }
         assertThat(batchesInNextResponse()).isEqualTo(2);
-        assertThat(pending.offer(1, large(1, PendingBatches.BYTES_MAX))).isTrue();
+        assertThat(pending.offer(1, large(1, PendingBatches.BYTES_MAX.get()))).isTrue();
         assertThat(pending.offer(1, batch(1))).isFalse();
     }
 

@@ -38,17 +38,23 @@ final class EmbeddedMember extends Process {
     private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile int status = 1;
+    private volatile long thresholdSeed;
 
     private EmbeddedMember() {}
 
     /** Starts a member on a thread of its own. Without {@code features} it has those of the distribution. */
-    static EmbeddedMember start(List<String> flags, List<String> features, Path log) throws IOException {
+    static EmbeddedMember start(List<String> flags, List<String> features, Path log, long thresholdSeed)
+            throws IOException {
         Slot slot = acquire();
+        EmbeddedMember member = new EmbeddedMember();
+        if (thresholdSeed != 0) {
+            member.thresholdSeed = thresholdSeed;
+            TinyThresholds.drawFrom(slot.loader(), () -> member.thresholdSeed);
+        }
         Files.deleteIfExists(slot.logLink());
         Files.createSymbolicLink(slot.logLink(), log.toAbsolutePath());
         List<String> all = new ArrayList<>(flags);
         all.addAll(List.of("--logger=zap", "--log-outputs=" + slot.logLink()));
-        EmbeddedMember member = new EmbeddedMember();
         Thread thread = new Thread(() -> member.run(slot, all, features, log), "embedded-member");
         thread.setContextClassLoader(slot.loader());
         thread.setDaemon(true);
@@ -99,6 +105,8 @@ final class EmbeddedMember extends Process {
                         .handle((unused, thrown) -> thrown)
                         .join();
             }
+            // The next member of this class loader gets the real thresholds.
+            thresholdSeed = 0;
             release(slot);
             if (failure == null) {
                 status = 0;

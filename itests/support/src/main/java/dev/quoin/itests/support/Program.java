@@ -76,8 +76,8 @@ public class Program implements Closeable {
                 .start();
     }
 
-    final void embed(List<String> flags, List<String> features) throws IOException {
-        process = EmbeddedMember.start(flags, features, continueLog());
+    final void embed(List<String> flags, List<String> features, long thresholdSeed) throws IOException {
+        process = EmbeddedMember.start(flags, features, continueLog(), thresholdSeed);
     }
 
     /** The log file, whose end is where the next start's output begins. */

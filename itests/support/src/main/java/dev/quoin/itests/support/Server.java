@@ -43,6 +43,7 @@ public final class Server extends ServingProgram {
     private @Nullable List<String> commandLine;
     private boolean stoppedOnClose;
     private boolean embedded;
+    private long thresholdSeed;
 
     private Server(Kind kind, Path data) {
         this.kind = kind;
@@ -175,6 +176,14 @@ public final class Server extends ServingProgram {
         return this;
     }
 
+    /** Makes Quoin draw {@link TinyThresholds} from a seed, unless that is 0. */
+    public Server tinyThresholds(long seed) {
+        thresholdSeed = seed;
+        return variable(
+                "QUOIN_JAVA_OPTS",
+                System.getenv().getOrDefault("QUOIN_JAVA_OPTS", "") + " -Dquoin.test.threshold-seed=" + seed);
+    }
+
     /** Starts it, with more flags for this start alone, and does not wait for it. */
     public Server launch(String... once) throws IOException {
         List<String> arguments = new ArrayList<>();
@@ -202,7 +211,7 @@ public final class Server extends ServingProgram {
             arguments.add(0, "--data-dir=" + Files.createTempDirectory(Files.createDirectories(data), "member-"));
         }
         String features = variables.get("QUOIN_FEATURES");
-        embed(arguments, features == null ? List.of() : List.of(features.split(",", -1)));
+        embed(arguments, features == null ? List.of() : List.of(features.split(",", -1)), thresholdSeed);
     }
 
     private void launchProcess(List<String> arguments) throws IOException {

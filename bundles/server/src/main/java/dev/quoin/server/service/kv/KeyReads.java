@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.KeyRange;
@@ -39,10 +40,10 @@ import java.util.function.Supplier;
 /** Reads the responses of KV requests that have been admitted: cheap ones on the caller's thread, the rest on the readers. */
 final class KeyReads {
     /** Most keys that a read may ask for and still begin on the caller's thread. */
-    private static final long INLINE_KEYS_MAX = 16;
+    private static final Threshold INLINE_KEYS_MAX = Threshold.count("inline-range", 16);
 
     /** A single key-value up to this size is answered without asking for memory. */
-    private static final int SMALL_BYTES_MAX = 1024;
+    private static final Threshold SMALL_BYTES_MAX = Threshold.bytes("small-read", 1024);
 
     private static final long[] NO_RANGES = {};
 
@@ -87,7 +88,7 @@ final class KeyReads {
         LazyResponse answer = Listing.of(range, query, headers.at(range.revision()));
         Delivery<RangeResponse> delivery =
                 new Delivery<>(answer, RangeResponse.class, reply, readers, observer(request, began));
-        boolean few = request.getLimit() > 0 && request.getLimit() <= INLINE_KEYS_MAX;
+        boolean few = request.getLimit() > 0 && request.getLimit() <= INLINE_KEYS_MAX.get();
         if (few && request.getSortOrderValue() == 0 && !query.filtered()) {
             delivery.run();
         } else {
@@ -102,7 +103,7 @@ final class KeyReads {
         RangeResult result = store.get().range(request.getKey(), null, request.getRevision(), 0, query.content());
         RangeResponse response = query.single(result, headers.at(result.revision()));
         int bytes = response.getSerializedSize();
-        if (bytes > SMALL_BYTES_MAX && !reply.reserve(bytes)) {
+        if (bytes > SMALL_BYTES_MAX.get() && !reply.reserve(bytes)) {
             return false;
         }
         slow.read(began, request, new long[] {response.getKvsCount()}, bytes, null);

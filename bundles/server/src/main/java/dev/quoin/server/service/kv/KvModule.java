@@ -1,5 +1,6 @@
 package dev.quoin.server.service.kv;
 
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.config.MemberOptions;
@@ -25,7 +26,10 @@ public final class KvModule {
                 pipeline.quotaCheck(),
                 pipeline.workers(),
                 slow);
-        watches = new Watches(member.current()::watch, pipeline.guard());
+        watches = new Watches(
+                listener -> member.current()
+                        .watch(listener, () -> member.membership().appliesFrom(CompatibilityLevel.V3_5)),
+                pipeline.guard());
         autoCompaction = new AutoCompaction(
                 pipeline.timer(),
                 retention -> new Compactor(
