@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same log, applied by etcd and by Quoin, leads to the same history, leases, alarms, members, users and roles. */
+/**
+ * The same log, applied by etcd and by Quoin, leads to the same history, leases, alarms, members, users and roles, and both then answer
+ * the same {@link LiveRequests} alike. For three seeds in four Quoin has tiny thresholds.
+ */
 class DifferentialApplyTest {
 
     private static final int LOGS = 4;
@@ -35,8 +38,8 @@ class DifferentialApplyTest {
     @MethodSource("seeds")
     void comesToTheSameState(long seed, Release release, @TempDir Path directory) throws Exception {
         RandomLog log = new RandomLog(seed, release);
-        Pair whole = apply(log, log.length(), directory);
-        Pair different = whole.agrees() ? whole : firstDifferent(log, whole, directory);
+        Pair whole = apply(seed, log, log.length(), directory);
+        Pair different = whole.agrees() ? whole : firstDifferent(seed, log, whole, directory);
         assertThat(different.quoin())
                 .as("%s, seed %d, after entry %d: %s", release, seed, different.count(), log.words(different.count()))
                 .isEqualTo(different.etcd());
@@ -50,11 +53,11 @@ class DifferentialApplyTest {
     }
 
     /** Halves the log until the entry is found before which both agree. */
-    private static Pair firstDifferent(RandomLog log, Pair whole, Path directory) throws IOException {
+    private static Pair firstDifferent(long seed, RandomLog log, Pair whole, Path directory) throws IOException {
         int same = 0;
         Pair different = whole;
         while (different.count() - same > 1) {
-            Pair middle = apply(log, (same + different.count()) / 2, directory);
+            Pair middle = apply(seed, log, (same + different.count()) / 2, directory);
             if (middle.agrees()) {
                 same = middle.count();
             } else {
@@ -64,18 +67,24 @@ class DifferentialApplyTest {
         return different;
     }
 
-    private static Pair apply(RandomLog log, int count, Path directory) throws IOException {
+    private static Pair apply(long seed, RandomLog log, int count, Path directory) throws IOException {
         Path etcdData = directory.resolve("etcd-" + count);
         Path quoinData = directory.resolve("quoin-" + count);
         log.write(etcdData, count);
         log.write(quoinData, count);
         try (Server quoin = Server.of(Server.Kind.QUOIN, quoinData)
                         .embedded()
+                        .tinyThresholds(seed % 4 == 0 ? 0 : seed)
                         .at(log.release())
                         .launch("--bcrypt-cost=4");
                 Server etcd = Server.launch(Server.Kind.ETCD, log.release(), etcdData, Map.of(), "--bcrypt-cost=4")) {
             int index = log.written(count);
-            return new Pair(count, state(etcd, index, directory), state(quoin, index, directory));
+            Pair states = new Pair(count, state(etcd, index, directory), state(quoin, index, directory));
+            if (states.agrees() && count == log.length()) {
+                assertThat(LiveRequests.transcript(quoin, seed))
+                        .containsExactlyElementsOf(LiveRequests.transcript(etcd, seed));
+            }
+            return states;
         }
     }
 
