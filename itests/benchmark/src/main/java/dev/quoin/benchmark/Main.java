@@ -34,6 +34,7 @@ public final class Main {
                 case "--store" -> StoreRows.run(pair);
                 case "--objects" -> ObjectRows.run(pair);
                 case "--million" -> new LargeRows(pair).manyKeys();
+                case "--growth" -> new GrowthRows(pair).run();
                 case "--swaps" -> new SwapRows(pair).run();
                 case "--rollout" -> new RolloutRows(pair).run();
                 case "--limits" -> new LimitRows(pair).run();

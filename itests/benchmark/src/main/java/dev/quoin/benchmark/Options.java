@@ -48,6 +48,7 @@ final class Options {
                         "--store",
                         "--objects",
                         "--limits",
+                        "--growth",
                         "--swaps",
                         "--rollout",
                         "--million" -> options.groups.add(arg);
@@ -117,6 +118,7 @@ final class Options {
                                 watched updates a second, restarts, a new member and a restore
               --objects         three new members with mutual TLS: after 100,000 small puts, values of 4 kB and of 100 kB
               --million         a million keys: requests, memory, disk, defragmentation and a restart
+              --growth          the CPU time of five jobs at one size and at ten times that size
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --cluster         three members of each
               --archive         three members with and without a continuous backup, and its export

@@ -11,6 +11,8 @@ final class Report {
                     + "| etcd p99 ms | Quoin |\n|---|---|---|---|---|---|---|---|---|---|---|";
     private static final String TOTALS = "| figure | etcd | Quoin | ÷ |\n|---|---|---|---|";
 
+    private static final String GROWTH =
+            "| job | n | etcd CPU s at n | at 10n | × | Quoin at n | at 10n | × | ÷ at 10n |\n|---|---|---|---|---|---|---|---|---|";
     private static String table = "";
 
     private Report() {}
@@ -49,6 +51,21 @@ final class Report {
                 spread(ofEtcd),
                 spread(ofQuoin),
                 ratio(Comparison.median(ofQuoin) / Comparison.median(ofEtcd)));
+    }
+
+    /** Prints the CPU seconds of a job at the sizes n and 10n, and the factors by which they grow. */
+    static void growth(String job, int n, double[] ofEtcd, double[] ofQuoin) {
+        print(
+                GROWTH,
+                job,
+                String.format(Locale.ROOT, "%,d", n),
+                number(ofEtcd[0]),
+                number(ofEtcd[1]),
+                number(ofEtcd[1] / ofEtcd[0]),
+                number(ofQuoin[0]),
+                number(ofQuoin[1]),
+                number(ofQuoin[1] / ofQuoin[0]),
+                ratio(ofQuoin[1] / ofEtcd[1]));
     }
 
     private static void print(String header, String... cells) {
