@@ -12,6 +12,7 @@ import dev.quoin.endpoint.http.HttpListener;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
 import dev.quoin.gocompat.netty.Gate;
+import dev.quoin.gocompat.os.OpenFileLimits;
 import io.grpc.Server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -72,14 +73,12 @@ final class Endpoint implements AutoCloseable {
     private void openAll(TlsListeners tls) throws EndpointException {
         long heap = MemberJvm.heapBytes();
         int bodyBytesMax = 2 * settings.limits().messageBytesMax();
-        int clientsMax = settings.clientConnectionsMax() > 0
-                ? settings.clientConnectionsMax()
-                : ConnectionLimit.forClients(heap);
+        OpenFileLimits files = OpenFileLimits.ofProcess();
+        int clientsMax = ConnectionLimit.forClients(settings.clientConnectionsMax(), heap, files);
         TransferLimits clients = TransferLimits.clients(bodyBytesMax, context.budget());
         Kind client = kind("client", loops.client(), settings.access(), clientsMax, clients);
-        Kind metrics = kind("metrics", loops.metrics(), null, ConnectionLimit.INTERNAL_MAX, clients);
-        Kind peer =
-                kind("peer", loops.peer(), null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(context.budget()));
+        Kind metrics = kind("metrics", loops.metrics(), null, files.metricsConnections(), clients);
+        Kind peer = kind("peer", loops.peer(), null, files.peerConnections(), TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
             listen(url, peer, tls.peer(url, loops), context.peers());
@@ -158,7 +157,7 @@ final class Endpoint implements AutoCloseable {
                 kind.loops, context.services(), settings.limits(), context.metering(), kind.connections, kind.limits);
         SocketAddress address = prepare(url);
         Server server =
-                listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);
+                listener.server(address, channels(address, kind), options(url), admission, withHttp ? kind.http : null);
         try {
             server.start();
             servers.add(server);
@@ -173,7 +172,7 @@ final class Endpoint implements AutoCloseable {
         SocketAddress address = prepare(url);
         try {
             channels.add(new HttpListener(kind.http, admission, gate, kind.connections)
-                    .open(kind.loops, address, channels(address), options(url)));
+                    .open(kind.loops, address, channels(address, kind), options(url)));
         } catch (IOException e) {
             throw refused(url, e);
         }
@@ -201,10 +200,11 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private ChannelFactory<ServerChannel> channels(SocketAddress address) {
-        return address instanceof UnixDomainSocketAddress
-                ? NioServerDomainSocketChannel::new
-                : () -> context.sockets().channel(address);
+    private ChannelFactory<ServerChannel> channels(SocketAddress address, Kind kind) {
+        return () -> kind.connections.applyTo(
+                address instanceof UnixDomainSocketAddress
+                        ? new NioServerDomainSocketChannel()
+                        : context.sockets().channel(address));
     }
 
     private Map<ChannelOption<Boolean>, Boolean> options(MemberUrl url) {

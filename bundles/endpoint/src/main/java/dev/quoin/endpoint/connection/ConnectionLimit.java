@@ -1,14 +1,16 @@
 package dev.quoin.endpoint.connection;
 
 import dev.quoin.gocompat.netty.Gate;
-import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.gocompat.os.OpenFileLimits;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
 import java.net.SocketOption;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,18 +25,9 @@ import org.slf4j.LoggerFactory;
  * are closed. Thread-safe.
  */
 public final class ConnectionLimit {
-    /**
-     * The limit of the peer listeners, and separately of the metrics listeners, so that clients cannot exhaust them.
-     */
-    public static final int INTERNAL_MAX = 1_024;
-
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
     /** An idle gRPC connection over TLS takes about half of this. */
     private static final long HEAP_BYTES_EACH = 64 << 10;
-    /** etcd keeps 150 file descriptors for itself; storage engines with many files need more. */
-    private static final long DESCRIPTORS_KEPT_MIN = 150;
-
-    private static final long DESCRIPTORS_KEPT_MAX = 4_096;
     /** As in etcd. */
     private static final int KEEP_ALIVE_SECONDS = 30;
 
@@ -54,25 +47,51 @@ public final class ConnectionLimit {
         this.all = all;
     }
 
-    /** As many client connections as the heap and the limit on file descriptors allow. */
-    public static int forClients(long heapBytes) {
-        long descriptors = descriptorLimit();
-        long kept = Math.max(DESCRIPTORS_KEPT_MIN, Math.min(descriptors / 4, DESCRIPTORS_KEPT_MAX));
-        return (int) Math.max(1, Math.min(descriptors - kept, heapBytes / HEAP_BYTES_EACH));
+    /**
+     * Returns the number of client connections, which never take the descriptors of the store or of other listeners.
+     *
+     * @param configured the value of {@code --max-client-connections}; with 0, the heap decides
+     */
+    public static int forClients(int configured, long heapBytes, OpenFileLimits files) {
+        if (configured > files.clientConnections()) {
+            LOG.atWarn()
+                    .addKeyValue("limit", files.clientConnections())
+                    .addKeyValue("open-files-limit", files.total())
+                    .log(
+                            "--max-client-connections is lowered to leave files for the store; raise the limit on open files");
+        }
+        long wanted = configured > 0 ? configured : heapBytes / HEAP_BYTES_EACH;
+        return (int) Math.max(1, Math.min(files.clientConnections(), wanted));
     }
 
-    /** Registers a new connection until it closes. Returns false if it exceeds the limit and must be closed. */
-    boolean admit(Channel channel) {
-        var unused = channel.closeFuture().addListener(closed -> open.decrementAndGet());
-        if (open.incrementAndGet() > limit) {
-            warn();
-            return false;
-        }
+    /**
+     * Makes a listener that is not bound yet close the connections beyond the limit. The accepting thread does that itself: in the
+     * queue of a busy event loop they would hold any number of descriptors.
+     */
+    public <T extends Channel> T applyTo(T listening) {
+        listening.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+                Channel channel = (Channel) accepted;
+                if (open.incrementAndGet() > limit) {
+                    open.decrementAndGet();
+                    warn();
+                    var unused = ctx.channel().eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
+                } else {
+                    var unused = channel.closeFuture().addListener(closed -> open.decrementAndGet());
+                    ctx.fireChannelRead(channel);
+                }
+            }
+        });
+        return listening;
+    }
+
+    /** Registers a connection within the limit until it closes. */
+    void admit(Channel channel) {
         if (channel instanceof SocketChannel) {
             keepAlive(channel);
         }
         all.admit(channel);
-        return true;
     }
 
     private static void keepAlive(Channel channel) {
@@ -94,19 +113,6 @@ public final class ConnectionLimit {
                     .log("too many connections; closing new ones"
                             + (listener.equals("client") ? " (see --max-client-connections)" : ""));
         }
-    }
-
-    private static long descriptorLimit() {
-        try {
-            for (String line : Files.readAllLines(SystemFiles.proc("self/limits"))) {
-                if (line.startsWith("Max open files")) {
-                    return Long.parseLong(line.split(" +", -1)[3]);
-                }
-            }
-        } catch (IOException | NumberFormatException e) {
-            LOG.debug("the limit on open files is unknown", e);
-        }
-        return Integer.MAX_VALUE;
     }
 
     /** Found by name, because not every system has them and not every container exports {@code jdk.net}. */

@@ -57,11 +57,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        if (!connections.admit(ctx.channel())) {
-            admitted = false;
-            ctx.close();
-            return;
-        }
+        connections.admit(ctx.channel());
         silence = ctx.executor().schedule(() -> ctx.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
         if (admission != null) {
             ctx.pipeline().addBefore(ctx.name(), null, admission.firstHandler(ctx, () -> admitted = true));

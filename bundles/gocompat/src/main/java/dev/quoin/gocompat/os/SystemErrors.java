@@ -1,5 +1,6 @@
 package dev.quoin.gocompat.os;
 
+import java.io.IOException;
 import java.util.stream.Stream;
 
 /** Recognizes the operating system's errors by their English messages, since Java reports no error numbers. */
@@ -10,6 +11,11 @@ public final class SystemErrors {
     public static boolean isDiskFull(Throwable failure) {
         return says(
                 failure, "No space left", "Disk quota exceeded", "Disc quota exceeded", "not enough space on the disk");
+    }
+
+    /** Returns a failure that {@link #isDiskFull} recognizes, for a write that is known not to fit. */
+    public static IOException diskFull() {
+        return new IOException("No space left on device");
     }
 
     /** Whether a write failed because the reader has closed the pipe. */
