@@ -1,33 +1,43 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.backend.Bucket;
 import java.io.File;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import jetbrains.exodus.core.execution.Job;
 import jetbrains.exodus.core.execution.JobProcessor;
 import jetbrains.exodus.env.EnvironmentImpl;
+import jetbrains.exodus.env.Store;
 import jetbrains.exodus.gc.UtilizationProfile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when files are cleaned: whenever too little of the log is live, unless an old snapshot would prevent the deletion of
- * the files that were copied. It replaces Xodus's own cleaning job, which has no limit on the heap, and runs on that job's thread.
+ * the files that were copied. It replaces Xodus's own cleaning job, and runs on that job's thread.
  *
  * <p>This class and {@link FileCleaning} call internal methods of Xodus. Review them when the version of Xodus changes.
  */
 final class Cleaner {
 
+    private static final Logger log = LoggerFactory.getLogger(Cleaner.class);
+
     /** Share of live bytes below which files are rewritten. With Xodus's own records, the log stays below twice the data. */
     private static final int LIVE_PERCENT_MIN = 75;
 
-    /** How long the cleaner may keep one commit waiting: about this and the copying of one file. */
+    /** Xodus's default for the number of newest files that are left alone. */
+    private static final int NEWEST_FILES_KEPT = 2;
+
+    /** How long a cleaner that is behind keeps one commit waiting on a nearly full disk: about this and the copying of one file. */
     private static final int STEP_MILLIS = 20;
 
-    /** The same below {@link #LIVE_PERCENT_BEHIND}: it takes turns with the commits, and must outrun them. */
+    /** The same with room on the disk: it takes turns with the commits, and must outrun them. */
     private static final int STEP_MILLIS_BEHIND = 200;
 
     private static final int LIVE_PERCENT_BEHIND = 70;
@@ -35,14 +45,14 @@ final class Cleaner {
     /** More than a long step copies. */
     private static final long FREE_BYTES_FOR_LONG_STEPS = 1L << 30;
 
-    /** The heap for one transaction of a step. The minimum holds a file of large values. */
-    private static final long STEP_HEAP_BYTES = Math.max(12L << 20, MemberJvm.heapBytes() / 12);
-
     /** How long one run of steps lasts, and the rest after it. Files are deleted between two runs. */
     private static final int RUN_MILLIS = 50;
 
     /** The rest after a run that failed or found nothing more to clean. */
     private static final int IDLE_MILLIS = 1_000;
+
+    /** A run that has failed, perhaps at the end of a walk of the whole store, is followed by a rest of so many times its length. */
+    private static final int REST_FACTOR_AFTER_FAILURE = 10;
 
     /** Growth of the log since the oldest snapshot at which the cleaner pauses. */
     private static final long PINNED_BYTES_MAX = 32L << 20;
@@ -58,7 +68,14 @@ final class Cleaner {
     private final BooleanSupplier writeFailed;
     private final UtilizationProfile utilization;
     private final JobProcessor thread;
+    private final LiveRecords live;
     private final FileCleaning files;
+    private final Job deletion = new Job() {
+        @Override
+        protected void execute() {
+            deleteUnlessStopped();
+        }
+    };
     private final Job job = new Job() {
         @Override
         protected void execute() {
@@ -72,20 +89,29 @@ final class Cleaner {
     private volatile boolean paused;
     private volatile boolean stopped;
     private long batchesSinceEstimate;
+    private long restsUntilNanos = System.nanoTime();
 
     /** @param oldestSnapshotEnd the log address at which the oldest open snapshot ends; {@link Long#MAX_VALUE} for none */
-    Cleaner(EnvironmentImpl environment, LongSupplier oldestSnapshotEnd, BooleanSupplier writeFailed) {
+    Cleaner(
+            EnvironmentImpl environment,
+            Map<Bucket, Store> stores,
+            TrieReader tries,
+            Supplier<XodusSnapshot> snapshots,
+            LongSupplier oldestSnapshotEnd,
+            BooleanSupplier writeFailed) {
         this.environment = environment;
         this.oldestSnapshotEnd = oldestSnapshotEnd;
         this.writeFailed = writeFailed;
         this.utilization = environment.getGC().getUtilizationProfile();
         this.thread = environment.getGC().getCleanerJobProcessor();
-        this.files = new FileCleaning(environment, STEP_HEAP_BYTES);
+        this.live = new LiveRecords(tries, environment.getLog().getFileLengthBound(), snapshots, () -> stopped);
+        this.files = new FileCleaning(environment, stores, snapshots, live);
     }
 
     void start() {
         environment.suspendGC();
-        environment.getEnvironmentConfig().setGcMinUtilization(LIVE_PERCENT_MIN);
+        environment.getEnvironmentConfig().setGcMinUtilization(LIVE_PERCENT_MIN).setGcFileMinAge(NEWEST_FILES_KEPT);
+        utilization.estimateTotalBytes$xodus_environment();
         thread.queue(job);
     }
 
@@ -94,6 +120,22 @@ final class Cleaner {
         stopped = true;
         synchronized (this) {
             paused = false;
+            try {
+                if (!writeFailed.getAsBoolean()) {
+                    files.deleteUnread();
+                }
+            } catch (RuntimeException e) {
+                log.warn(
+                        "failed to delete the cleaned files of {}; they are cleaned again after the next start",
+                        environment.getLocation(),
+                        e);
+            }
+        }
+    }
+
+    private synchronized void deleteUnlessStopped() {
+        if (!stopped) {
+            files.deleteUnread();
         }
     }
 
@@ -146,14 +188,21 @@ final class Cleaner {
     }
 
     private synchronized void runAndSchedule() {
-        int rest = IDLE_MILLIS;
+        long rest = IDLE_MILLIS;
+        long begun = System.nanoTime();
         try {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS);
-            while (!stopped && step()) {
-                if (System.nanoTime() - end >= 0) {
+            while (!stopped && begun - restsUntilNanos >= 0 && step()) {
+                if (System.nanoTime() - begun >= TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS)) {
                     rest = RUN_MILLIS;
                     break;
                 }
+            }
+        } catch (RuntimeException e) {
+            long now = System.nanoTime();
+            restsUntilNanos = now
+                    + Math.max(TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS), REST_FACTOR_AFTER_FAILURE * (now - begun));
+            if (!stopped) {
+                throw e;
             }
         } finally {
             if (!stopped) {
@@ -174,8 +223,10 @@ final class Cleaner {
         if (paused) {
             return false;
         }
+        // This may take long, so it is done while no batch waits.
+        live.updateIndex();
         if (livePercent >= LIVE_PERCENT_BEHIND) {
-            return clean(STEP_MILLIS);
+            return clean();
         }
         return catchUp(free >= FREE_BYTES_FOR_LONG_STEPS ? STEP_MILLIS_BEHIND : STEP_MILLIS);
     }
@@ -187,7 +238,7 @@ final class Cleaner {
             long begun = System.nanoTime();
             long left = millis;
             while (left > 0 && !stopped) {
-                if (writeFailed.getAsBoolean() || !clean((int) left)) {
+                if (writeFailed.getAsBoolean() || !clean()) {
                     return false;
                 }
                 left = millis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
@@ -198,13 +249,7 @@ final class Cleaner {
         }
     }
 
-    private boolean clean(int millis) {
-        environment.getEnvironmentConfig().setGcTransactionTimeout(millis);
-        if (!files.cleanNext()) {
-            return false;
-        }
-        // The next commit saves how full each file is.
-        utilization.setDirty(true);
-        return true;
+    private boolean clean() {
+        return files.cleanNext(() -> thread.queue(deletion));
     }
 }

@@ -1,120 +1,154 @@
 package dev.quoin.backend.xodus;
 
-import dev.quoin.backend.xodus.FileCommits.Commit;
-import java.util.ArrayDeque;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.jvm.MemberJvm;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import jetbrains.exodus.ArrayByteIterable;
+import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.ReadWriteTransaction;
+import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.TransactionAcquireTimeoutException;
 import jetbrains.exodus.gc.GarbageCollector;
-import jetbrains.exodus.log.Log;
-import jetbrains.exodus.log.LoggableIterator;
-import jetbrains.exodus.log.RandomAccessLoggable;
-import org.jspecify.annotations.Nullable;
+import jetbrains.exodus.gc.UtilizationProfile;
+import jetbrains.exodus.io.RemoveBlockType;
 
 /**
- * Cleans files within a limit on the heap. Xodus cleans at least a whole file in one transaction, which takes over 50 MiB if its
- * records are small. So the live records of such a file are first copied in several transactions. Only Xodus's own cleaning
- * deletes a file, after it has copied whatever is still live. This class runs on the thread of Xodus's cleaner.
+ * Rewrites the live records of a file, and deletes it once {@link LiveRecords} finds none in it. Xodus's own cleaning finds the live
+ * records by way of the dead ones, so it loses keys if one of those is damaged; and it has no limit on the heap. One thread at a
+ * time may use this class.
  */
 final class FileCleaning {
 
-    private final EnvironmentImpl environment;
-    private final Log log;
-    private final long heapBytesMax;
+    /** The heap for one transaction. The minimum holds a file of large values. */
+    private static final long HEAP_BYTES_MAX = Math.max(12L << 20, MemberJvm.heapBytes() / 12);
 
-    /** @param heapBytesMax the limit for one transaction, which only a single earlier commit of more than that size exceeds */
-    FileCleaning(EnvironmentImpl environment, long heapBytesMax) {
+    private final EnvironmentImpl environment;
+    private final UtilizationProfile utilization;
+    private final Map<Bucket, Store> stores;
+    private final Supplier<XodusSnapshot> snapshots;
+    private final LiveRecords live;
+
+    /** The files that are cleaned and not deleted yet. */
+    private final Set<Long> cleaned = new HashSet<>();
+
+    /** Those of them that no open snapshot can read. */
+    private final Queue<Long> unread = new ConcurrentLinkedQueue<>();
+
+    FileCleaning(
+            EnvironmentImpl environment,
+            Map<Bucket, Store> stores,
+            Supplier<XodusSnapshot> snapshots,
+            LiveRecords live) {
         this.environment = environment;
-        this.log = environment.getLog();
-        this.heapBytesMax = heapBytesMax;
+        this.utilization = environment.getGC().getUtilizationProfile();
+        this.stores = stores;
+        this.snapshots = snapshots;
+        this.live = live;
     }
 
-    /** Cleans one or more of the files with the fewest live bytes, and returns whether there was any to clean. */
-    boolean cleanNext() {
-        GarbageCollector collector = environment.getGC();
-        Iterator<Long> sorted = collector
-                .getUtilizationProfile()
-                .getFilesSortedByUtilization$xodus_environment(log.getHighFileAddress());
-        if (!sorted.hasNext()) {
+    /**
+     * Cleans the file with the fewest live bytes, and returns whether there was any to clean.
+     *
+     * @param whenUnread runs, on any thread, when {@link #deleteUnread} can delete that file
+     */
+    boolean cleanNext(Runnable whenUnread) {
+        Iterator<Long> sorted = utilization.getFilesSortedByUtilization$xodus_environment(
+                environment.getLog().getHighFileAddress());
+        while (sorted.hasNext()) {
+            long file = sorted.next();
+            if (!cleaned.contains(file)) {
+                if (empty(file)) {
+                    retire(file, whenUnread);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns false if it has to be tried again. It commits at least once, for Xodus's own records. */
+    private boolean empty(long file) {
+        List<LiveRecords.Node> nodes = live.find(file, HEAP_BYTES_MAX);
+        while (rewrite(nodes)) {
+            if (nodes.isEmpty()) {
+                return true;
+            }
+            long rewritten = nodes.get(0).address();
+            nodes = live.find(file, HEAP_BYTES_MAX);
+            if (nodes.isEmpty()) {
+                return true;
+            }
+            if (nodes.get(0).address() == rewritten) {
+                throw new ExodusException(
+                        "the record at address " + rewritten + " of the log cannot be moved; defragment the store");
+            }
+        }
+        return false;
+    }
+
+    private boolean rewrite(List<LiveRecords.Node> nodes) {
+        ReadWriteTransaction transaction;
+        try {
+            // This kind of transaction rewrites Xodus's whole list of stores.
+            transaction = environment.beginGCTransaction();
+        } catch (TransactionAcquireTimeoutException e) {
             return false;
         }
-        FileCommits first = FileCommits.read(log, sorted.next());
-        if (first.heapBytes() <= heapBytesMax) {
-            collector.cleanFiles$xodus_environment(new WithinLimit(first, sorted));
-        } else if (copyInParts(first.commits())) {
-            collector.doCleanFile(first.file());
-        }
-        return true;
-    }
-
-    /** Returns false if it has to be tried again. */
-    private boolean copyInParts(List<Commit> commits) {
-        Queue<Commit> left = new ArrayDeque<>(commits);
-        while (!left.isEmpty()) {
-            ReadWriteTransaction transaction;
-            try {
-                transaction = environment.beginGCTransaction();
-            } catch (TransactionAcquireTimeoutException e) {
-                return false;
+        try (XodusSnapshot state = snapshots.get()) {
+            // Xodus's only other records say how full the files are. They count only after a proper close, which writes
+            // them anew.
+            if (environment.storeExists(GarbageCollector.UTILIZATION_PROFILE_STORE_NAME, transaction)) {
+                environment.removeStore(GarbageCollector.UTILIZATION_PROFILE_STORE_NAME, transaction);
             }
-            try {
-                long heap = 0;
-                do {
-                    heap += left.element().heapBytes();
-                    copy(left.remove(), transaction);
-                } while (!left.isEmpty() && heap + left.element().heapBytes() <= heapBytesMax);
-                if (!transaction.isIdempotent() && !transaction.forceFlush()) {
-                    return false;
+            for (LiveRecords.Node node : nodes) {
+                Store store = Objects.requireNonNull(stores.get(node.bucket()));
+                ArrayByteIterable key = new ArrayByteIterable(node.key().array());
+                // A batch may have changed the key since it was found.
+                byte[] value = state.value(node.bucket(), node.key().array());
+                store.put(transaction, key, new ArrayByteIterable(value == null ? new byte[1] : value));
+                if (value == null) {
+                    store.delete(transaction, key);
                 }
-            } finally {
-                transaction.abort();
             }
+            return transaction.forceFlush();
+        } finally {
+            transaction.abort();
         }
-        return true;
     }
 
-    private void copy(Commit commit, ReadWriteTransaction transaction) {
-        LoggableIterator records = log.getLoggableIterator(commit.address());
-        RandomAccessLoggable first = records.next();
-        transaction.openStoreByStructureId(first.getStructureId()).reclaim(transaction, first, records);
+    private void retire(long file, Runnable whenUnread) {
+        cleaned.add(file);
+        live.forget(file);
+        // Its dead bytes must not cause further cleaning.
+        utilization.resetFile$xodus_environment(file);
+        utilization.estimateTotalBytes$xodus_environment();
+        environment.executeTransactionSafeTask(() -> {
+            unread.add(file);
+            whenUnread.run();
+        });
     }
 
-    /** Yields files for as long as they fit into one transaction together. */
-    private final class WithinLimit implements Iterator<Long> {
-        private final Iterator<Long> further;
-        private @Nullable FileCommits next;
-        private long heap;
-
-        WithinLimit(FileCommits first, Iterator<Long> further) {
-            this.next = first;
-            this.further = further;
+    /** Deletes the cleaned files that no snapshot reads any longer. */
+    void deleteUnread() {
+        if (unread.isEmpty()) {
+            return;
         }
-
-        @Override
-        public boolean hasNext() {
-            return peek() != null;
+        // The copies must be durable before the originals are gone.
+        environment.flushAndSync();
+        for (Long file = unread.poll(); file != null; file = unread.poll()) {
+            cleaned.remove(file);
+            utilization.removeFile$xodus_environment(file);
+            environment.removeFiles(new long[] {file}, RemoveBlockType.Delete);
         }
-
-        @Override
-        public Long next() {
-            FileCommits taken = peek();
-            if (taken == null) {
-                throw new NoSuchElementException();
-            }
-            heap += taken.heapBytes();
-            next = null;
-            return taken.file();
-        }
-
-        private @Nullable FileCommits peek() {
-            if (next == null && further.hasNext()) {
-                next = FileCommits.read(log, further.next());
-            }
-            return next != null && heap + next.heapBytes() <= heapBytesMax ? next : null;
-        }
+        utilization.estimateTotalBytes$xodus_environment();
     }
 }

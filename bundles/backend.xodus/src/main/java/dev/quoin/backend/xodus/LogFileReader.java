@@ -1,11 +1,15 @@
 package dev.quoin.backend.xodus;
 
+import dev.quoin.gocompat.os.OpenFileLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.io.Block;
@@ -14,18 +18,32 @@ import jetbrains.exodus.io.FileDataReader;
 import jetbrains.exodus.log.LogUtil;
 
 /**
- * Reads Xodus's files, each through one descriptor that stays open until the file is removed. etcd serves on when the mode or
- * owner of its open database changes; Xodus's own reader opens a file again for each concurrent read. No interrupt reaches these
- * calls. Any thread.
+ * Reads Xodus's files, each through one descriptor. A file stays open until it is removed, or until the limit on open files needs its
+ * descriptor for another. etcd serves on when the mode or owner of its open database changes; Xodus's own reader opens a file again
+ * for each concurrent read. No interrupt reaches these calls. Any thread.
  */
 class LogFileReader implements DataReader {
 
     private final FileDataReader listing;
+    private final int openFilesMax;
+
+    /** The files of the store, whether they are open or not. */
+    private final Set<Long> known = ConcurrentHashMap.newKeySet();
+
     private final Map<Long, OpenFile> open = new ConcurrentHashMap<>();
+
+    /** The open files in the order in which they were opened. Guarded by this, as are the changes of {@link #open}. */
+    private final Set<Long> openingOrder = new LinkedHashSet<>();
+
     private volatile Runnable beforePage = () -> {};
 
     LogFileReader(File directory) {
+        this(directory, OpenFileLimits.ofProcess().storeFiles());
+    }
+
+    LogFileReader(File directory, int openFilesMax) {
         this.listing = new FileDataReader(directory);
+        this.openFilesMax = openFilesMax;
     }
 
     /** Sets a check that precedes each of Xodus's own reads, and may fail it. */
@@ -47,22 +65,53 @@ class LogFileReader implements DataReader {
 
     /** Opens the file at an address of the log, unless it is open. */
     OpenFile open(long address) {
-        return open.computeIfAbsent(address, unused -> {
-            try {
-                return new OpenFile(file(address));
-            } catch (IOException e) {
-                throw failure(address, e);
-            }
-        });
+        OpenFile file = open.get(address);
+        return file == null ? openWithinLimit(address) : file;
     }
 
-    /** Reads at least one byte that a commit has written. All files of a store are open, so a file that is not was lost. */
-    int readCommitted(long address, long position, byte[] output, int offset, int count) {
+    private synchronized OpenFile openWithinLimit(long address) {
         OpenFile file = open.get(address);
+        if (file != null) {
+            return file;
+        }
+        if (open.size() >= openFilesMax) {
+            closeDescriptor(openingOrder.iterator().next());
+        }
         try {
-            int bytes = file == null ? -1 : file.readAt(position, output, offset, count);
-            if (bytes <= 0) {
-                throw new ExodusException(file(address) + " is missing or truncated");
+            file = new OpenFile(file(address));
+        } catch (IOException e) {
+            throw Files.notExists(file(address).toPath()) ? lost(address) : failure(address, e);
+        }
+        known.add(address);
+        open.put(address, file);
+        openingOrder.add(address);
+        return file;
+    }
+
+    /** A late reader must not open a file that is being removed, or one of a closed store. */
+    private synchronized OpenFile reopen(long address) {
+        if (!known.contains(address)) {
+            throw lost(address);
+        }
+        return open(address);
+    }
+
+    /** Reads at least one byte that a commit has written. */
+    int readCommitted(long address, long position, byte[] output, int offset, int count) {
+        int bytes = readSome(address, position, output, offset, count);
+        if (bytes <= 0) {
+            throw lost(address);
+        }
+        return bytes;
+    }
+
+    /** Reads from a file that has been opened before. It may return fewer bytes than there are, and returns -1 at the end. */
+    int readSome(long address, long position, byte[] output, int offset, int count) {
+        try {
+            OpenFile file = open.get(address);
+            int bytes = file == null ? OpenFile.CLOSED : file.readAt(position, output, offset, count);
+            while (bytes == OpenFile.CLOSED) {
+                bytes = reopen(address).readAt(position, output, offset, count);
             }
             return bytes;
         } catch (IOException e) {
@@ -71,7 +120,13 @@ class LogFileReader implements DataReader {
     }
 
     /** Closes a file, so that its deletion frees its space and a new file of its name is not read from it. */
-    void close(long address) {
+    synchronized void close(long address) {
+        known.remove(address);
+        closeDescriptor(address);
+    }
+
+    private void closeDescriptor(long address) {
+        openingOrder.remove(address);
         RandomAccessFile file = open.remove(address);
         if (file == null) {
             return;
@@ -102,13 +157,18 @@ class LogFileReader implements DataReader {
 
     @Override
     public void close() {
-        open.keySet().forEach(this::close);
+        known.forEach(this::close);
     }
 
     private List<Block> blocks(Iterable<Block> listed) {
         List<Block> blocks = new ArrayList<>();
         listed.forEach(block -> blocks.add(block(block.getAddress())));
         return blocks;
+    }
+
+    /** It has no cause from the operating system, so it counts as damage. */
+    private ExodusException lost(long address) {
+        return new ExodusException(file(address) + " is missing or truncated");
     }
 
     private ExodusException failure(long address, IOException e) {
@@ -119,6 +179,9 @@ class LogFileReader implements DataReader {
     static final class OpenFile extends RandomAccessFile {
         private static final long UNKNOWN = -1;
 
+        /** The result of a read after another thread has closed the file. */
+        private static final int CLOSED = -2;
+
         private long next = UNKNOWN;
 
         private OpenFile(File file) throws IOException {
@@ -126,6 +189,9 @@ class LogFileReader implements DataReader {
         }
 
         private synchronized int readAt(long position, byte[] output, int offset, int count) throws IOException {
+            if (!getFD().valid()) {
+                return CLOSED;
+            }
             boolean there = position == next;
             next = UNKNOWN;
             if (!there) {
@@ -159,11 +225,17 @@ class LogFileReader implements DataReader {
         @Override
         public int read(byte[] output, long position, int offset, int count) {
             beforePage.run();
-            try {
-                return open(address).readAt(position, output, offset, count);
-            } catch (IOException e) {
-                throw failure(address, e);
+            open(address);
+            // Xodus takes a short read for the end of the file.
+            int done = 0;
+            while (done < count) {
+                int bytes = readSome(address, position + done, output, offset + done, count - done);
+                if (bytes <= 0) {
+                    return done == 0 ? bytes : done;
+                }
+                done += bytes;
             }
+            return done;
         }
 
         @Override

@@ -73,14 +73,6 @@ final class TrieNode {
         return type >= FIRST_TYPE && type < FIRST_TYPE + 2 * BACK_REFERENCE;
     }
 
-    static boolean isRoot(int type) {
-        return isNode(type) && ((type - FIRST_TYPE) & ROOT) != 0;
-    }
-
-    static boolean hasBackReference(int type) {
-        return isRoot(type) && ((type - FIRST_TYPE) & BACK_REFERENCE) != 0;
-    }
-
     /** Reads the value, which must exist. */
     byte[] value(LogBuffer log) {
         return log.copy(valueAddress, valueBytes);

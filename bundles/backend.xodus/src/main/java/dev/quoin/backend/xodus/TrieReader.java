@@ -30,7 +30,7 @@ final class TrieReader {
     /**
      * One state of a trie.
      *
-     * @param root the address of the root, which is meaningless if {@code size} is 0
+     * @param root the address of the root, which is negative if the trie was never written
      * @param committed the address at which the commit of that state ends
      */
     record Trie(long root, long size, long committed) {}
@@ -44,7 +44,7 @@ final class TrieReader {
     <T> @Nullable T read(Trie trie, byte[] key, BiFunction<TrieNode, LogBuffer, T> reading) {
         int slot = Math.floorMod(Thread.currentThread().hashCode(), BUFFERS);
         LogBuffer idle = buffers.getAndSet(slot, null);
-        LogBuffer log = idle == null ? new LogBuffer(files, fileBytes) : idle;
+        LogBuffer log = idle == null ? newBuffer() : idle;
         TrieNode node = trie.size() == 0 ? null : find(trie, key, log);
         T result = node == null ? null : reading.apply(node, log);
         buffers.set(slot, log);
@@ -53,7 +53,11 @@ final class TrieReader {
 
     /** Returns a cursor before the first key that is not less than {@code from}. It uses no cache. */
     TrieCursor cursor(Trie trie, byte[] from) {
-        return new TrieCursor(new LogBuffer(files, fileBytes), trie, from);
+        return new TrieCursor(newBuffer(), trie, from);
+    }
+
+    LogBuffer newBuffer() {
+        return new LogBuffer(files, fileBytes);
     }
 
     void forgetCached() {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import jetbrains.exodus.ArrayByteIterable;
@@ -77,6 +78,9 @@ final class XodusBackend implements Backend {
         this.recount = new RecountCanceler(environment, reader);
         this.cleaner = new Cleaner(
                 environment,
+                stores,
+                tries,
+                () -> newSnapshot(unused -> {}),
                 () -> snapshots.stream().mapToLong(XodusSnapshot::end).min().orElse(Long.MAX_VALUE),
                 writer::writeFailed);
         cleaner.start();
@@ -212,17 +216,21 @@ final class XodusBackend implements Backend {
             throw new BackendException(directory + " is closed");
         }
         try {
-            XodusSnapshot snapshot = new XodusSnapshot(
-                    environment,
-                    stores,
-                    tries,
-                    (end, pinned) -> new XodusFiles(directory, properties, end, pinned),
-                    this::released);
+            XodusSnapshot snapshot = newSnapshot(this::released);
             snapshots.add(snapshot);
             return snapshot;
         } catch (RuntimeException e) {
             throw failure("cannot read " + directory, e);
         }
+    }
+
+    private XodusSnapshot newSnapshot(Consumer<XodusSnapshot> whenClosed) {
+        return new XodusSnapshot(
+                environment,
+                stores,
+                tries,
+                (end, pinned) -> new XodusFiles(directory, properties, end, pinned),
+                whenClosed);
     }
 
     /** A snapshot may have paused the cleaner. */

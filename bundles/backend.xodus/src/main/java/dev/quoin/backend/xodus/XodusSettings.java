@@ -9,7 +9,7 @@ final class XodusSettings {
     private static final long CACHE_BYTES = 4L << 20;
 
     /** Pages are small, because deletions read nodes at random addresses. */
-    private static final int CACHE_PAGE_BYTES = 4 << 10;
+    static final int CACHE_PAGE_BYTES = 4 << 10;
 
     private static final int CLEANER_ACQUIRE_MILLIS = 1_000;
 
@@ -19,11 +19,8 @@ final class XodusSettings {
     /** How often Xodus's own cleaning job finds that it is suspended. {@link Cleaner} replaces it. */
     private static final int CLEANER_PERIOD_MILLIS = 60_000;
 
-    /** The lowest setting, at which that job finds next to nothing to clean before it is suspended. */
-    private static final int LIVE_PERCENT_AT_START = 1;
-
-    /** Xodus deletes a file only after the transactions that began before it was cleaned. */
-    private static final int DELETION_DELAY_MILLIS = 0;
+    /** No file is old enough for that job until it is suspended. */
+    private static final int FILE_AGE_AT_START = Integer.MAX_VALUE;
 
     /** Never: the caller asks for syncs, and Xodus would time its own by the wall clock. */
     private static final long SYNC_PERIOD_MILLIS = Long.MAX_VALUE / 2;
@@ -55,9 +52,8 @@ final class XodusSettings {
                 .setGcEnabled(true)
                 .setSetting(EnvironmentConfig.GC_START_IN, CLEANER_START_MILLIS)
                 .setGcRunPeriod(CLEANER_PERIOD_MILLIS)
-                .setGcMinUtilization(LIVE_PERCENT_AT_START)
+                .setGcFileMinAge(FILE_AGE_AT_START)
                 .setGcTransactionAcquireTimeout(CLEANER_ACQUIRE_MILLIS)
-                .setGcFilesDeletionDelay(DELETION_DELAY_MILLIS)
                 .setGcUtilizationFromScratch(recount)
                 // Xodus would end old snapshots by the wall clock, and then delete the files that they are reading.
                 .setEnvMonitorTxnsExpirationTimeout(0)

@@ -56,7 +56,7 @@ final class XodusSnapshot implements BackendSnapshot {
         return end;
     }
 
-    private TrieReader.Trie trie(Bucket bucket) {
+    TrieReader.Trie trie(Bucket bucket) {
         checkOpen();
         TrieReader.Trie known = tries.get(bucket);
         return known == null ? findTrie(bucket) : known;
@@ -79,10 +79,15 @@ final class XodusSnapshot implements BackendSnapshot {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException {
         try {
-            return reader.read(trie(bucket), key, TrieNode::value);
+            return value(bucket, key);
         } catch (RuntimeException e) {
             throw failure(bucket, e);
         }
+    }
+
+    /** Acts like {@link #get}, with Xodus's unchecked exceptions. */
+    byte @Nullable [] value(Bucket bucket, byte[] key) {
+        return reader.read(trie(bucket), key, TrieNode::value);
     }
 
     @Override

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One failed disk operation on the thread of Xodus's cleaner. */
 @Timeout(120)
@@ -34,7 +36,7 @@ class CleanerFailureTest {
     private static final int VALUE_BYTES = MIB / 16;
 
     /** Twice Xodus's cache, so that the cleaner has to read from the files. */
-    private int keys = 8 * MIB / VALUE_BYTES;
+    private final int keys = 8 * MIB / VALUE_BYTES;
 
     private final AtomicBoolean injected = new AtomicBoolean();
 
@@ -69,13 +71,11 @@ class CleanerFailureTest {
         assertSurvivesFailedReadIn("cleanNext", 1);
     }
 
-    /** The commit reads the live values again only if a file is larger than the cache. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"updateIndex", "rewrite"})
     @Tag("long")
-    void theCleanerGoesOnAfterAFailedReadInItsCommit() throws BackendException {
-        new StoreProperties(8_192, true).write(root);
-        keys = 64 * MIB / VALUE_BYTES;
-        assertSurvivesFailedReadIn("doCommit", 40);
+    void theCleanerGoesOnAfterAFailedReadHalfway(String method) throws BackendException {
+        assertSurvivesFailedReadIn(method, 5);
     }
 
     private void assertSurvivesFailedReadIn(String failing, int failingRead) throws BackendException {
@@ -143,12 +143,12 @@ class CleanerFailureTest {
         }
 
         @Override
-        OpenFile open(long address) {
+        int readSome(long address, long position, byte[] output, int offset, int count) {
             if (!Thread.currentThread().equals(test) && isInFailingMethod() && readsLeft.decrementAndGet() == 0) {
                 injected.set(true);
                 throw new ExodusException("cannot read", new IOException("injected"));
             }
-            return super.open(address);
+            return super.readSome(address, position, output, offset, count);
         }
 
         private boolean isInFailingMethod() {

@@ -76,7 +76,9 @@ class CleanerTest {
             for (int i = 0; i < KEYS / 4; i++) {
                 backend.apply(
                         new ContractBatch().append(Bucket.KEY, key(i), new byte[VALUE_BYTES]), Durability.BUFFERED);
-                deletions.delete(Bucket.KEY, key(i));
+                if (i % 4 != 0) {
+                    deletions.delete(Bucket.KEY, key(i));
+                }
             }
             backend.apply(deletions, Durability.BUFFERED);
             backend.reclaim();
@@ -98,15 +100,17 @@ class CleanerTest {
         }
 
         @Override
-        OpenFile open(long address) {
-            if (!held && isIn(Thread.currentThread(), FileCommits.class)) {
+        int readSome(long address, long position, byte[] output, int offset, int count) {
+            if (!held
+                    && isIn(Thread.currentThread(), FileCleaning.class)
+                    && isIn(Thread.currentThread(), LiveRecords.class)) {
                 held = true;
                 await().forever()
                         .pollInSameThread()
                         .until(() -> isIn(test, Cleaner.class) && test.getState() != Thread.State.RUNNABLE);
                 released = true;
             }
-            return super.open(address);
+            return super.readSome(address, position, output, offset, count);
         }
 
         private static boolean isIn(Thread thread, Class<?> type) {
