@@ -29,6 +29,8 @@ final class Options {
     long storeKeys = 300_000;
     int storeValueBytes = 4_000;
     boolean quoinAlone;
+    String engine = "";
+    final List<Path> bundles = new ArrayList<>();
     boolean smoke;
     int leaderKills = 40;
     private Pattern only = Pattern.compile("");
@@ -59,6 +61,8 @@ final class Options {
                 case "--chart" -> options.chart = Path.of(value);
                 case "--keys" -> options.storeKeys = Long.parseLong(value);
                 case "--value-bytes" -> options.storeValueBytes = Integer.parseInt(value);
+                case "--engine" -> options.engine = value;
+                case "--bundle" -> options.bundles.add(Path.of(value));
                 case "--quoin-alone" -> options.quoinAlone = true;
                 case "--rounds" -> options.rounds = Integer.parseInt(value);
                 case "--scale" -> options.scale = Double.parseDouble(value);
@@ -132,6 +136,8 @@ final class Options {
               --chart=FILE      where --production writes an SVG of the throughput over the puts served
               --keys=N          the keys of --store (300000)
               --value-bytes=N   the mean size of their values (4000)
+              --engine=NAME     the storage engine of Quoin's members (xodus)
+              --bundle=JAR      a bundle to add to Quoin's members, such as that of --engine=rocksdb
               --quoin-alone     --store leaves etcd out, to show how Quoin's figures grow with the data
               --only=REGEX      only the rows in whose name REGEX is found
               --rounds=N        rounds of each row (3)

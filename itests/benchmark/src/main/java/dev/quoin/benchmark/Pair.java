@@ -23,7 +23,12 @@ record Pair(Options options, String version, Subject etcd, Subject quoin) {
                 version,
                 new Subject(Server.Kind.ETCD, List.of(etcd.toString()), List.of()),
                 new Subject(
-                        Server.Kind.QUOIN, List.of(Distribution.program("etcd").toString()), List.of(level)));
+                        Server.Kind.QUOIN,
+                        List.of(Distribution.program("etcd").toString()),
+                        options.engine.isEmpty()
+                                ? List.of(level)
+                                : List.of(level, "--storage-backend=" + options.engine),
+                        options.bundles));
     }
 
     /** The pair for the v2 API, which the newest etcd no longer has. */

@@ -78,6 +78,13 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts its process, also after {@link #kill}, and does not wait. */
     void launch() throws IOException {
+        for (Path jar : subject.bundles()) {
+            Path added = Files.createDirectories(server.data().resolve("quoin.bundles"))
+                    .resolve(jar.getFileName());
+            if (!Files.exists(added)) {
+                Files.copy(jar, added);
+            }
+        }
         begun = System.nanoTime();
         server.launch();
     }

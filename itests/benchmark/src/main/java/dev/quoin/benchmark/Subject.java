@@ -1,6 +1,7 @@
 package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Server;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,21 +11,26 @@ import java.util.stream.Stream;
  *
  * @param command what runs it
  * @param options what it takes besides the flags that both take
+ * @param bundles the jars that are added to each member
  */
-record Subject(Server.Kind kind, List<String> command, List<String> options) {
+record Subject(Server.Kind kind, List<String> command, List<String> options, List<Path> bundles) {
+
+    Subject(Server.Kind kind, List<String> command, List<String> options) {
+        this(kind, command, options, List.of());
+    }
 
     /** The same with one more option. */
     Subject with(String option) {
         List<String> all = new ArrayList<>(options);
         all.add(option);
-        return new Subject(kind, command, List.copyOf(all));
+        return new Subject(kind, command, List.copyOf(all), bundles);
     }
 
     /** The same, run by another program, which takes the command as its last arguments. */
     Subject under(List<String> runner) {
         List<String> whole = new ArrayList<>(runner);
         whole.addAll(command);
-        return new Subject(kind, List.copyOf(whole), options);
+        return new Subject(kind, List.copyOf(whole), options, bundles);
     }
 
     /** A command bound to processors. */
