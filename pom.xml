@@ -52,6 +52,7 @@
     <module>bundles/backend.xodus</module>
     <module>bundles/backend.memory</module>
     <module>bundles/backend.mvstore</module>
+    <module>bundles/backend.rocksdb</module>
     <module>itests/backend-contract</module>
     <module>bundles/mvcc</module>
     <module>bundles/auth</module>
@@ -155,6 +156,7 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <!-- With 2.5.252, PowerLossTest and MvStoreFaultyDiskTest lose committed writes. -->
     <h2.version>2.4.240</h2.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
     <gson.version>2.15.0</gson.version>

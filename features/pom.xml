@@ -108,6 +108,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>backend.rocksdb</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>mvcc</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -338,6 +344,11 @@
                   <classifier>features</classifier>
                 </artifact>
                 <artifact>
+                  <file>${project.build.outputDirectory}/rocksdb.xml</file>
+                  <type>xml</type>
+                  <classifier>rocksdb</classifier>
+                </artifact>
+                <artifact>
                   <file>src/main/cfg/dev.quoin.member.cfg</file>
                   <type>cfg</type>
                   <classifier>member</classifier>
@@ -376,6 +387,7 @@
                     <descriptor>mvn:org.apache.karaf.features/framework/${karaf.version}/xml/features</descriptor>
                     <descriptor>mvn:org.apache.karaf.features/standard/${karaf.version}/xml/features</descriptor>
                     <descriptor>file:${project.build.directory}/karaf/feature.xml</descriptor>
+                    <descriptor>file:${project.build.outputDirectory}/rocksdb.xml</descriptor>
                   </descriptors>
                   <javase>17</javase>
                   <framework>

@@ -132,6 +132,7 @@
         <configuration>
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
+            <quoin.rocksdb>${project.basedir}/../../bundles/backend.rocksdb/target/backend.rocksdb-${project.version}.jar</quoin.rocksdb>
             <full>${full}</full>
           </systemPropertyVariables>
         </configuration>

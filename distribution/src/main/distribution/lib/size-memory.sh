@@ -107,8 +107,8 @@ size_memory() {
     [1-9] | [1-9][0-9] | 100) heap=$((memory * ${percent%%.*} / 100)) ;;
     0) heap=$((memory / 100 < 64 ? 64 : memory / 100)) ;;
     *)
-      # The JVM itself takes about 140 MiB, and its collector up to a tenth of the heap. Of larger machines the page cache gets a
-      # third.
+      # The JVM itself takes about 140 MiB, and its collector up to a tenth of the heap. A storage engine with native memory,
+      # which can be installed at any time, takes an eighth of the heap. Of larger machines the page cache gets a third.
       heap=$(((memory - direct - 140) * 8 / 10))
       heap=$((heap > memory / 2 ? memory / 2 : heap))
       heap=$((heap < 64 ? 64 : heap > 16384 ? 16384 : heap))

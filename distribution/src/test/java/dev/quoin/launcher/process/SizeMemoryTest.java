@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sizing of {@code bin/etcd}, on copies of what the kernel shows. */
 class SizeMemoryTest {
@@ -32,6 +33,18 @@ class SizeMemoryTest {
         write("proc/self/cgroup", "0::/");
         write("sys/fs/cgroup/memory.max", Long.toString(limit * MIB));
         assertThat(sizes(Map.of())).isEqualTo(sizes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {512, 768, 769, 1024, 2048})
+    void leavesRoomForTheNativeMemoryOfRocksDb(long limit) throws Exception {
+        write("proc/self/cgroup", "0::/");
+        write("sys/fs/cgroup/memory.max", Long.toString(limit * MIB));
+        String[] sizes = sizes(Map.of()).split(" ", -1);
+        long heap = Long.parseLong(sizes[0]);
+        long jvm = 140 + (limit > 768 ? heap / 10 : 0);
+        long engine = heap / 8 + 3 * 8;
+        assertThat(heap + Long.parseLong(sizes[1]) + jvm + engine).isLessThanOrEqualTo(limit);
     }
 
     @Test

@@ -1,0 +1,101 @@
+package dev.quoin.backend.rocksdb;
+
+import dev.quoin.api.env.Disk;
+import dev.quoin.gocompat.os.SystemErrors;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes batches to RocksDB's log and syncs it, also on a disk that is running full. A test overrides it to inject faults. */
+class LogWrites {
+
+    private static final Logger log = LoggerFactory.getLogger(LogWrites.class);
+
+    private static final long STALL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** For the manifest, the indexes and partly used blocks. */
+    private static final long SPARE_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final boolean synced;
+    private final Supplier<@Nullable Disk> disk;
+
+    LogWrites(Path directory, boolean synced, Supplier<@Nullable Disk> disk) {
+        this.directory = directory;
+        this.synced = synced;
+        this.disk = disk;
+    }
+
+    /** Waits here while flushes or compactions are behind, because on a full disk RocksDB's own wait would never end. */
+    void write(Database database, WriteBatch batch) throws RocksDBException {
+        // The log takes the batch, and a flush may begin at any time.
+        makeRoom(2 * batch.getDataSize() + database.memtableBytes() + SPARE_BYTES);
+        try (WriteOptions options = new WriteOptions().setNoSlowdown(true)) {
+            while (!tryWrite(database, options, batch)) {
+                if (cannotCatchUp(database)) {
+                    throw new RocksDBException(
+                            new Status(Status.Code.IOError, Status.SubCode.NoSpace, "no room to compact"));
+                }
+                LockSupport.parkNanos(STALL_POLL_NANOS);
+            }
+        }
+    }
+
+    private static boolean tryWrite(Database database, WriteOptions options, WriteBatch batch) throws RocksDBException {
+        try {
+            database.rocks.write(options, batch);
+            return true;
+        } catch (RocksDBException e) {
+            if (Failures.is(e, Status.Code.Incomplete)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** A failed flush fails the next write by itself. After a failed compaction, RocksDB waits for space. */
+    private boolean cannotCatchUp(Database database) throws RocksDBException {
+        return database.rocks.getLongProperty("rocksdb.background-errors") > 0
+                && database.rocks.getLongProperty("rocksdb.num-immutable-mem-table") == 0
+                && !makeRoom(Math.min(database.tableBytes(), RocksDbSettings.LEVEL_0_COMPACTION_BYTES)
+                        + SharedMemory.MEMTABLE_BYTES);
+    }
+
+    /**
+     * Releases the member's reserved space until so many bytes are free, and returns whether they are. That precedes the write,
+     * because RocksDB cannot repeat one that has failed.
+     */
+    private boolean makeRoom(long bytes) {
+        long missing = bytes - directory.toFile().getUsableSpace();
+        Disk reserving = disk.get();
+        if (missing <= 0 || reserving == null) {
+            return missing <= 0;
+        }
+        try {
+            reserving.withReservedSpace(directory, missing, () -> {
+                if (directory.toFile().getUsableSpace() < bytes) {
+                    throw SystemErrors.diskFull();
+                }
+            });
+            return true;
+        } catch (IOException e) {
+            log.debug("no reserved space is left for {}", directory, e);
+            return false;
+        }
+    }
+
+    void sync(Database database) throws RocksDBException {
+        if (synced) {
+            database.rocks.syncWal();
+        }
+    }
+}

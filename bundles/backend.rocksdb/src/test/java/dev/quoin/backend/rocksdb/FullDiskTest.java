@@ -1,0 +1,114 @@
+package dev.quoin.backend.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.backend.Backend;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.NoSpaceException;
+import dev.quoin.api.env.Disk;
+import dev.quoin.backend.contract.ContractBatch;
+import dev.quoin.gocompat.os.SystemErrors;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fills a real file system, so that the log, a flush or a compaction fails inside RocksDB. */
+@Tag("long")
+class FullDiskTest {
+
+    private static final Path DISK = Path.of("disk");
+    private static final Path OTHER = DISK.resolve("other");
+    private static final Path STORE = DISK.resolve("store");
+
+    @Test
+    void aFullDiskIsNamedAndReadsGoOnAndNothingCommittedIsLost(@TempDir Path root) throws Exception {
+        ChildJvm.run(ChildJvm.withTmpfs("size=256m"), root, FullDiskTest.class);
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        for (int freeMib : new int[] {0, 2, 5, 7, 12, 30, 90}) {
+            runFull(freeMib, false);
+            runFull(freeMib, true);
+        }
+        usesReservedSpace();
+    }
+
+    /** @param overlapping whether all files overlap, so that compactions have to rewrite them */
+    private static void runFull(int freeMib, boolean overlapping) throws IOException {
+        AtomicInteger committed = new AtomicInteger(8);
+        try (Backend store = new RocksDbFactory().open(STORE)) {
+            Records.write(store, 0, committed.get());
+            leaveFree(freeMib);
+            assertThatThrownBy(() -> {
+                        while (true) {
+                            Records.write(store, committed.get(), committed.get() + 1);
+                            committed.incrementAndGet();
+                            if (overlapping) {
+                                store.apply(
+                                        new ContractBatch().put(Bucket.KEY, Records.key(0), Records.value(0)),
+                                        Durability.SYNCED);
+                            }
+                        }
+                    })
+                    .isInstanceOf(NoSpaceException.class);
+            assertThat(Records.check(store)).isEqualTo(committed.get());
+        }
+        leaveFree(0);
+        assertThatThrownBy(() -> new RocksDbFactory().open(STORE)).isInstanceOf(NoSpaceException.class);
+        Files.delete(OTHER);
+        try (Backend store = new RocksDbFactory().open(STORE)) {
+            int found = Records.check(store);
+            assertThat(found).isBetween(committed.get(), committed.get() + 1);
+            Records.write(store, found, found + 1);
+        }
+        try (Stream<Path> files = Files.list(STORE)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    /** The other file stands for the member's reserved space. */
+    private static void usesReservedSpace() throws IOException {
+        InvocationHandler releasing = (disk, withReservedSpace, arguments) -> {
+            try (RandomAccessFile reserved = new RandomAccessFile(OTHER.toFile(), "rw")) {
+                reserved.setLength(reserved.length() - (Long) arguments[1] - 4096);
+            }
+            ((Disk.Write) arguments[2]).run();
+            return null;
+        };
+        RocksDbFactory factory = new RocksDbFactory();
+        factory.disk =
+                (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, releasing);
+        try (Backend store = factory.open(STORE)) {
+            leaveFree(0);
+            Records.write(store, 0, 30);
+            assertThat(Records.check(store)).isEqualTo(30);
+        }
+    }
+
+    private static void leaveFree(long mebibytes) throws IOException {
+        byte[] block = new byte[4096];
+        try (OutputStream out = new FileOutputStream(OTHER.toFile(), true)) {
+            while (DISK.toFile().getUsableSpace() > mebibytes << 20) {
+                out.write(block);
+            }
+        } catch (IOException e) {
+            assertThat(SystemErrors.isDiskFull(e))
+                    .as("a flush took the last block")
+                    .isTrue();
+        }
+    }
+}
