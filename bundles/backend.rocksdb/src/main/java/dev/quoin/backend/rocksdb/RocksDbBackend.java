@@ -57,8 +57,8 @@ final class RocksDbBackend implements Backend {
             backend = new RocksDbBackend(directory, lock, openDatabase(directory), writes);
             backend.load();
         } catch (BackendException | RuntimeException | Error e) {
-            try (lock;
-                    Backend unused = backend) {
+            Backend opened = backend;
+            try (lock; opened) {
                 throw e;
             }
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
+import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -69,8 +70,9 @@ class NativeLibraryTest {
         URL library = RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb"));
         FutureTask<Boolean> updates = new FutureTask<>(() -> {
             for (int update = 0; update < 3; update++) {
-                use(new Copy(library), Path.of("store"));
+                WeakReference<ClassLoader> replaced = useAndDrop(new Copy(library));
                 System.gc();
+                assertThat(replaced.get()).as("the library's class loader").isNotNull();
             }
             return true;
         });
@@ -81,6 +83,11 @@ class NativeLibraryTest {
         // The thread's native destructors run after join() returns.
         Thread.sleep(300);
         Runtime.getRuntime().halt(0);
+    }
+
+    private static WeakReference<ClassLoader> useAndDrop(ClassLoader loader) throws Exception {
+        use(loader, Path.of("store"));
+        return new WeakReference<>(loader);
     }
 
     private static void use(ClassLoader loader, Path directory) throws Exception {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import java.io.IOException;
@@ -68,7 +69,7 @@ public final class ConnectionLimit {
      * Makes a listener that is not bound yet close the connections beyond the limit. The accepting thread does that itself: in the
      * queue of a busy event loop they would hold any number of descriptors.
      */
-    public <T extends Channel> T applyTo(T listening) {
+    public ServerChannel applyTo(ServerChannel listening) {
         listening.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object accepted) {
