@@ -58,7 +58,8 @@ final class RocksDbBackend implements Backend {
             backend.load();
         } catch (BackendException | RuntimeException | Error e) {
             Backend opened = backend;
-            try (lock; opened) {
+            try (lock;
+                    opened) {
                 throw e;
             }
         }
