@@ -114,12 +114,12 @@ final class LockTest extends EtcdFixture {
 
     @Test
     void aHolderIsToldWhenARestoreBringsBackItsPredecessor(@TempDir Path directory) throws Exception {
-        Ownership first = direct.lock("l", direct.lease(LONG).join()).join();
+        put("l/first", "");
         CompletableFuture<Ownership> second = client.lock("l", lease);
         awaitKeys("l/", 2);
         String snapshot = directory.resolve("snapshot").toString();
         etcd.print("snapshot", "save", snapshot);
-        first.close();
+        direct.delete("l/first").join();
         second.join().onLost(failures::add);
         relay.cut();
         etcd.kill();

@@ -3,8 +3,10 @@ package dev.quoin.compat.client;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.client.Lease;
+import dev.quoin.client.Ownership;
 import dev.quoin.client.Watch;
 import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
@@ -29,7 +31,7 @@ final class BasicCallers {
         for (int i = 0; i < 2; i++) {
             // The lease outlives the run, so that only the client can remove a key.
             Lease lease = client.lease(Duration.ofHours(1)).join();
-            for (String lock : List.of("shared", "pair-" + i, own + "-a", own + "-b")) {
+            for (String lock : List.of("shared", "pair-" + i, own, own + "-alone-" + i)) {
                 mischief.caller(() -> contend(lock, lease));
             }
         }
@@ -51,6 +53,7 @@ final class BasicCallers {
                                 : client.election(name).campaign(lease, Keys.of("v")))
                 .ifPresent(owner -> {
                     mischief.workUnder(lock, lease::isAlive);
+ requireStillHeld(owner);
                     CompletableFuture<Boolean> released = owner.release();
                     if (mischief.oneIn(3)) {
                         released.cancel(true);
@@ -59,6 +62,13 @@ final class BasicCallers {
                         mischief.later(() -> owner.release().cancel(false));
                     }
                 });
+    }
+
+    /** A rival need not come in time to show that it could have taken the lock. */
+    private void requireStillHeld(Ownership owner) {
+        TxnRequest fenced = TxnRequest.newBuilder().addCompare(owner.fence()).build();
+        boolean held = direct.txn(fenced).handle((response, failure) -> failure != null || response.getSucceeded()).join();
+        mischief.check(held, "a lock is free while its holder runs");
     }
 
     /** There are more watches than streams. */
