@@ -163,6 +163,7 @@
     <bytes.version>1.6.1</bytes.version>
     <nimbus.version>10.11.1</nimbus.version>
     <jackson.version>2.23.1</jackson.version>
+    <asm.version>9.11</asm.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <bouncycastle.version>1.87</bouncycastle.version>

@@ -21,6 +21,8 @@ tests:
   - {series: 'quoin_key_index_limit_bytes{namespace="good",etcd_cluster="c"}', values: '100+0x40'}
   - {series: 'quoin_memory_budget_refused_total{namespace="bad",etcd_cluster="c"}', values: '0+1x40'}
   - {series: 'quoin_memory_budget_refused_total{namespace="good",etcd_cluster="c"}', values: '7+0x40'}
+  - {series: 'quoin_filter_failing{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'quoin_filter_failing{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
   - {series: 'quoin_server_scrub_damaged{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
   - {series: 'quoin_server_scrub_damaged{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="bad",etcd_cluster="c",le="0.1"}', values: '0+0x40'}
@@ -47,4 +49,4 @@ tests:
   - expr: count by (namespace) (ALERTS{alertstate="firing"})
     eval_time: 30m
     exp_samples:
-    - {labels: '{namespace="bad"}', value: 15}
+    - {labels: '{namespace="bad"}', value: 16}

@@ -18,6 +18,7 @@ import dev.quoin.backend.migration.LoggedProgress;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.backend.migration.RateLimiter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -263,7 +264,13 @@ final class ActiveStore implements ActiveBackend {
      *
      * @param following the configured engine to record in the marker; null if the operator chose the engine by command
      */
-    synchronized Migration switchTo(String name, @Nullable String following, Consumer<MoveProgress> listener)
+    Migration switchTo(String name, @Nullable String following, Consumer<MoveProgress> listener)
+            throws MoveRefusedException {
+        return switchTo(name, following, Migration.Trial.of(Duration.ZERO), listener);
+    }
+
+    synchronized Migration switchTo(
+            String name, @Nullable String following, Migration.Trial trial, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         BufferedStore open = store;
         if (open == null) {
@@ -279,7 +286,7 @@ final class ActiveStore implements ActiveBackend {
         if (open.engine().equals(name)) {
             throw new MoveRefusedException(Reason.ACTIVE_ALREADY, "the active backend is already " + name);
         }
-        return open.move(target, following, listener);
+        return open.move(target, following, trial, listener);
     }
 
     static MoveRefusedException notServing() {

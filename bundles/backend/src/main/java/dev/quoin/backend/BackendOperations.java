@@ -5,13 +5,17 @@ import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.StoreMove;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.EngineTrial;
+import dev.quoin.backend.migration.Migration;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The operator's commands: list the engines, switch, defragment. */
-final class BackendOperations implements Backends {
+final class BackendOperations implements Backends, EngineTrial {
 
     private final EngineRegistry offer;
     private final ActiveStore active;
@@ -37,6 +41,12 @@ final class BackendOperations implements Backends {
     @Override
     public StoreMove switchTo(String name, Consumer<MoveProgress> progress) throws MoveRefusedException {
         return active.switchTo(name, null, progress);
+    }
+
+    @Override
+    public StoreMove switchTo(String name, Duration trial, CallCounter calls, Consumer<MoveProgress> progress)
+            throws MoveRefusedException {
+        return active.switchTo(name, null, new Migration.Trial(trial, calls), progress);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.MoveRefusedException.Reason;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.buffer.BatchQueue;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.BufferedTxn;
@@ -19,7 +20,6 @@ import dev.quoin.backend.buffer.View;
 import dev.quoin.backend.buffer.WriteBuffer;
 import dev.quoin.backend.checksum.CheckedSnapshot;
 import dev.quoin.backend.checksum.ChecksummedFiles;
-import dev.quoin.backend.checksum.RecordChecksum;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
@@ -27,6 +27,7 @@ import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.migration.FreeSpaceCheck;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.backend.migration.RateLimiter;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -185,11 +186,13 @@ final class BufferedStore implements StateStore {
                 }
             }
             if (view.engine().acquire()) {
+                CallCounter trial = writer.trialCalls();
                 try {
-                    byte[] stored = view.engine().stored().get(bucket, key);
-                    return stored == null ? null : RecordChecksum.strip(bucket, key, stored);
+                    return EngineReads.get(view.engine().stored(), bucket, key, trial);
                 } catch (BackendException e) {
-                    readFailed = true;
+                    if (trial == null) {
+                        readFailed = true;
+                    }
                     throw e;
                 } finally {
                     view.engine().release();
@@ -270,7 +273,7 @@ final class BufferedStore implements StateStore {
     /** Starts a defragmentation: a migration to a new directory of the same engine. */
     Migration rewrite(Consumer<MoveProgress> listener) throws MoveRefusedException {
         long begun = System.nanoTime();
-        Migration move = prepare(writer.factory(), null, listener);
+        Migration move = prepare(writer.factory(), null, Migration.Trial.of(Duration.ZERO), listener);
         meters.defragmentationBegins();
         move.start(() -> {
             moving.set(null);
@@ -284,15 +287,17 @@ final class BufferedStore implements StateStore {
      *
      * @param configured the configured engine to record in the marker; null to keep the recorded one
      */
-    Migration move(BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
+    Migration move(
+            BackendFactory target, @Nullable String configured, Migration.Trial trial, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
-        Migration move = prepare(target, configured, listener);
+        Migration move = prepare(target, configured, trial, listener);
         log.info("migrating the backend from {} to {}", move.from(), move.to());
         move.start(() -> moving.set(null));
         return move;
     }
 
-    private Migration prepare(BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
+    private Migration prepare(
+            BackendFactory target, @Nullable String configured, Migration.Trial trial, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         BackendException broken = failure();
         if (closed.get() || broken != null) {
@@ -311,6 +316,7 @@ final class BufferedStore implements StateStore {
                         this, queue, writer, directory, freeSpace, limiter, checkpoint, markerLock::run),
                 target,
                 configured,
+                trial,
                 listener);
         if (!moving.compareAndSet(null, move)) {
             throw new MoveRefusedException(

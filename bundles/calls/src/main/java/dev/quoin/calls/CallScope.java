@@ -1,5 +1,6 @@
 package dev.quoin.calls;
 
+import dev.quoin.api.trial.CallCounter;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,9 +30,40 @@ public final class CallScope implements AutoCloseable {
 
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+    private final CallCounter counter;
+    /** Quoin's own services are not timed, because that would slow down every request. */
+    private final boolean timed;
+
+    /** Creates a scope for a service of Quoin itself. */
+    public CallScope() {
+        this("dev.quoin.calls");
+    }
+
+    CallScope(String bundle) {
+        counter = new CallCounter(CallCounter.Kind.ENDPOINT, bundle);
+        timed = !bundle.startsWith("dev.quoin.");
+    }
+
+    public CallCounter counter() {
+        return counter;
+    }
+
+    /** Notes that this thread runs the bundle's code until it calls {@link #returned}. */
+    public void calling() {
+        if (timed) {
+            counter.enter();
+        }
+    }
+
+    public void returned() {
+        if (timed) {
+            counter.leave();
+        }
+    }
 
     /** Adds a call; false if the scope is closed. */
     public boolean enter(Call call) {
+        counter.count();
         calls.add(call);
         if (closed) {
             calls.remove(call);

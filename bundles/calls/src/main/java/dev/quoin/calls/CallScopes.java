@@ -1,8 +1,12 @@
 package dev.quoin.calls;
 
+import dev.quoin.api.trial.CallCounter;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -21,6 +25,9 @@ public final class CallScopes implements AutoCloseable {
 
     private final BundleContext context;
     private final Map<Long, CallScope> scopes = new ConcurrentHashMap<>();
+    /** The counters of stopped bundles that still block an event loop, of which there are few. */
+    private final Set<CallCounter> blocking = ConcurrentHashMap.newKeySet();
+
     private final SynchronousBundleListener listener = this::changed;
 
     public CallScopes(BundleContext context) {
@@ -30,7 +37,16 @@ public final class CallScopes implements AutoCloseable {
 
     /** The scope of the bundle that registered a service. */
     public CallScope of(ServiceReference<?> service) {
-        return scopes.computeIfAbsent(bundleId(service), id -> new CallScope());
+        Bundle bundle = service.getBundle();
+        String name = bundle == null ? "" : String.valueOf(bundle.getSymbolicName());
+        return scopes.computeIfAbsent(bundleId(service), id -> new CallScope(name));
+    }
+
+    /** Returns the counter of each bundle that serves calls, or whose last call has not returned. */
+    public List<CallCounter> counters() {
+        blocking.removeIf(counter -> !counter.runsSince(System.nanoTime()));
+        return Stream.concat(scopes.values().stream().map(CallScope::counter), blocking.stream())
+                .toList();
     }
 
     /** Supplies the reason why an unregistered service is unavailable; empty once its bundle is uninstalled. */
@@ -59,6 +75,9 @@ public final class CallScopes implements AutoCloseable {
                 : null;
         if (scope != null) {
             scope.close();
+            if (scope.counter().runsSince(System.nanoTime())) {
+                blocking.add(scope.counter());
+            }
         }
     }
 

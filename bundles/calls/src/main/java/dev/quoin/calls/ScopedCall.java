@@ -123,10 +123,13 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     }
 
     private void start(ServerCallHandler<Q, R> service, Metadata headers) {
+        scope.calling();
         try {
             CallContext.start(memory.call(), () -> listener = service.startCall(call, headers));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             failed(e);
+        } finally {
+            scope.returned();
         }
     }
 
@@ -236,16 +239,20 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
     private void deliver(Consumer<ServerCall.Listener<Q>> event) {
         ServerCall.Listener<Q> service = listener;
+        scope.calling();
         try {
             if (service != null) {
                 event.accept(service);
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             failed(e);
+        } finally {
+            scope.returned();
         }
     }
 
     private void failed(Throwable cause) {
+        scope.counter().failed(cause);
         log(cause);
         close(FAILED);
     }

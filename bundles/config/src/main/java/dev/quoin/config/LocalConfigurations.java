@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the cluster's configurations to Config Admin, each with the digest of its properties in a private property. A
  * configuration is the cluster's while that digest is right. Any other is local: it is never deleted, and replaced only by force.
+ * Not even force replaces a deployed one.
  */
 final class LocalConfigurations implements ConfigurationListener {
     static final String MARK = ".quoin.config";
@@ -88,15 +90,18 @@ final class LocalConfigurations implements ConfigurationListener {
     /** Notes a local change. The cluster's configuration takes the place of one that is deleted locally. */
     @Override
     public synchronized void configurationEvent(ConfigurationEvent event) {
-        String pid = event.getPid();
-        JsonConfiguration configuration = wanted.get(pid);
-        if (configuration != null) {
+        // A deployment's PID also decides over the keys with its targeted PIDs.
+        String base = DeployedPids.base(event.getPid());
+        wanted.forEach((pid, configuration) -> {
             Report.State before = outcomes.get(pid);
-            apply(pid, configuration);
+            if (pid.equals(event.getPid())
+                    || (pid.startsWith(base) && new DeployedPids(Set.of(event.getPid())).outrank(pid))) {
+                apply(pid, configuration);
+            }
             if (outcomes.get(pid) != before) {
                 publish();
             }
-        }
+        });
     }
 
     private void publish() {
@@ -107,6 +112,10 @@ final class LocalConfigurations implements ConfigurationListener {
 
     private void apply(String pid, JsonConfiguration configuration) {
         try {
+            if (DeployedPids.read(admin).outrank(pid)) {
+                yieldToDeployment(pid);
+                return;
+            }
             Report.State outcome = write(pid, configuration) ? Report.State.APPLIED : Report.State.LOCAL;
             if (outcomes.put(pid, outcome) != outcome && outcome == Report.State.LOCAL) {
                 LOG.warn(
@@ -114,13 +123,27 @@ final class LocalConfigurations implements ConfigurationListener {
                                 + " \":configurator:policy\": \"force\"",
                         pid);
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | InvalidSyntaxException | RuntimeException e) {
             outcomes.put(pid, Report.State.FAILED);
             // Its message may hold a value.
             LOG.error(
                     "Config Admin does not take the configuration {}: {}",
                     pid,
                     e.getClass().getName());
+        }
+    }
+
+    private void yieldToDeployment(String pid) throws IOException, InvalidSyntaxException {
+        if (outcomes.put(pid, Report.State.LOCAL) != Report.State.LOCAL) {
+            LOG.warn(
+                    "ignored the key of the configuration {}, which the signed deployment sets; change it with quoin deploy",
+                    pid);
+        }
+        Configuration[] marked = admin.listConfigurations("(" + MARK + "=*)");
+        for (Configuration configuration : marked == null ? new Configuration[0] : marked) {
+            if (configuration.getPid().equals(pid)) {
+                deleteUnlessLocal(configuration, false);
+            }
         }
     }
 

@@ -62,7 +62,8 @@ final class LocalConfigurationsTest {
                 (admin, method, arguments) -> method.getName().equals("getConfiguration")
                         ? configuration((String) arguments[0])
                         : stored.keySet().stream()
-                                .filter(pid -> stored.get(pid).containsKey(LocalConfigurations.MARK))
+                                .filter(pid ->
+                                        stored.get(pid).containsKey(((String) arguments[0]).replaceAll("[(=*)]", "")))
                                 .map(this::configuration)
                                 .toArray(Configuration[]::new));
     }
@@ -246,5 +247,30 @@ final class LocalConfigurationsTest {
                 .isEqualTo(Digests.of(Map.of("a", Set.of(1), "b", "x")))
                 .isEqualTo(Digests.of("1:a,9:Integer 1;1:b,8:String x;"))
                 .isNotEqualTo(Digests.of(Map.of("a", List.of(1L), "b", "x")));
+    }
+
+    @Test
+    void noKeyTakesThePlaceOfADeployedConfiguration() {
+        synchronizer.update(List.of(entry("app|early", "'port': 1")));
+        stored.put("app", new HashMap<>(Map.of("service.pid", "app", "port", 7L, ".quoin.deploy", "[port]")));
+        changedLocally();
+        assertThat(stored).containsOnlyKeys("app");
+
+        synchronizer.update(
+                List.of(entry("app", "'port': 2" + FORCE), entry("app|late", "'port': 3"), entry("apple", "")));
+        assertThat(stored).containsOnlyKeys("app", "apple");
+        assertThat(port()).isEqualTo(7L);
+
+        stored.remove("app");
+        changedLocally();
+        assertThat(stored).containsOnlyKeys("app", "app|late", "apple");
+    }
+
+    @Test
+    void aDeployedFactoryMayHaveFurtherInstances() {
+        DeployedPids deployed = new DeployedPids(Set.of("single", "factory~a"));
+        assertThat(List.of("single~x", "factory", "factory~a", "factory|bundle~b"))
+                .allMatch(deployed::outrank);
+        assertThat(deployed.outrank("factory~b")).isFalse();
     }
 }

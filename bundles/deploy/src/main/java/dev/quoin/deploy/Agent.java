@@ -4,6 +4,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.status.StatusSource;
+import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Inspection;
@@ -117,11 +118,23 @@ final class Agent {
     private void run() {
         try {
             Parts parts = open();
+            pool("review", 1).execute(() -> review(parts.reconciler()));
             while (!services.isStopping()) {
                 services.pause(step(parts));
             }
         } catch (CancellationException stopped) {
             LOG.debug("stopped following deployments");
+        }
+    }
+
+    private void review(Reconciler reconciler) {
+        while (!services.isStopping()) {
+            try {
+                services.pause(IDLE_MILLIS);
+                reconciler.reviewChange();
+            } catch (DeployException | IOException | RuntimeException e) {
+                LOG.debug("cannot tell whether the change in progress is still wanted: {}", e.toString());
+            }
         }
     }
 
@@ -210,6 +223,7 @@ final class Agent {
         List<String> problems = new ArrayList<>(keys.problems());
         problems.add(parts.documents().keyProblem(parts.cluster().view()));
         problems.add(parts.documents().obstacle());
+        problems.add(parts.documents().unverified());
         problems.removeIf(String::isEmpty);
         List<String> notes = List.of();
         if (deployment.serial() > 0) {
@@ -222,20 +236,22 @@ final class Agent {
         if (!parts.reconciler().isSettled() || !state.joined()) {
             return;
         }
+        List<Content> kept = Stream.concat(
+                        Stream.of(deployment.content(), deployment.previous()), deployment.earlier().stream())
+                .toList();
         parts.candidates()
-                .deleteUnusedJars(List.of(
-                        deployment.content(),
-                        deployment.previous(),
-                        state.undo().content()));
+                .deleteUnusedJars(
+                        Stream.concat(kept.stream(), Stream.of(state.undo().content()))
+                                .toList());
         if (stockedSerial != deployment.serial()) {
             stockedSerial = deployment.serial();
             try {
                 // A rollback must find its jars even after all members have been replaced.
                 parts.cluster()
                         .fetch(
-                                Stream.concat(
-                                                deployment.content().bundles().stream(),
-                                                deployment.previous().bundles().stream())
+                                kept.stream()
+                                        .flatMap(content -> content.bundles().stream())
+                                        .distinct()
                                         .toList(),
                                 text -> {});
             } catch (DeployException e) {

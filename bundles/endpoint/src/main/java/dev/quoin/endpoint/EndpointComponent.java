@@ -5,9 +5,12 @@ import dev.quoin.api.endpoint.PortsOpen;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.CallCounters;
 import dev.quoin.calls.CallScopes;
 import dev.quoin.gocompat.netty.Gate;
 import io.grpc.BindableService;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -23,12 +26,12 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Keeps the listeners open while services and handlers come and go. A starting member waits for them. */
 @Component(
-        service = {PortsOpen.class, BooleanSupplier.class},
+        service = {PortsOpen.class, BooleanSupplier.class, CallCounters.class},
         property = "quoin.role=" + ServiceRoles.PORTS_OPEN,
         immediate = true,
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class EndpointComponent implements PortsOpen {
+public final class EndpointComponent implements PortsOpen, CallCounters {
     private final Gate peers = new Gate();
     private final LiveEndpoint endpoint;
     private final CallScopes scopes;
@@ -56,6 +59,11 @@ public final class EndpointComponent implements PortsOpen {
     @Override
     public boolean getAsBoolean() {
         return endpoint.settled();
+    }
+
+    @Override
+    public List<CallCounter> counters() {
+        return scopes.counters();
     }
 
     @Deactivate

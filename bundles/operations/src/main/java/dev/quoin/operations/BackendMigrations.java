@@ -9,8 +9,12 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.EngineTrial;
 import dev.quoin.operations.work.RunningOperation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -50,6 +54,24 @@ final class BackendMigrations {
     String switchTo(RunningOperation operation, String engine) throws OperationException {
         Backends backends = present();
         return carry(operation, progress -> backends.switchTo(engine, progress));
+    }
+
+    @Nullable
+    String switchTo(RunningOperation operation, String engine, Duration trial, CallCounter calls)
+            throws OperationException {
+        if (trial.isZero() || !(present() instanceof EngineTrial backends)) {
+            return switchTo(operation, engine);
+        }
+        return carry(
+                operation,
+                listener -> backends.switchTo(engine, trial, calls, progress -> {
+                    if (progress.step() == MoveProgress.Step.CATCH_UP
+                            && tracker.engine().equals(engine)) {
+                        operation.now("trying the new engine", Step.Amount.NONE);
+                    } else {
+                        listener.accept(progress);
+                    }
+                }));
     }
 
     @Nullable

@@ -4,6 +4,7 @@ import dev.quoin.api.status.StatusSource;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.work.AddedBundles;
+import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.Overrides;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,7 @@ final class BundleInventory implements StatusSource {
     private final AddedBundles added;
     private final Overrides overrides;
     private final Version release;
+    private final LocalTrial trial;
 
     private record Hashed(List<Object> stamp, String hash) {}
 
@@ -38,7 +40,13 @@ final class BundleInventory implements StatusSource {
     private final Map<Long, Hashed> hashes = new HashMap<>();
 
     BundleInventory(
-            InstalledBundles bundles, Components components, AddedBundles added, Overrides overrides, Version release) {
+            InstalledBundles bundles,
+            Components components,
+            AddedBundles added,
+            Overrides overrides,
+            Version release,
+            LocalTrial trial) {
+        this.trial = trial;
         this.bundles = bundles;
         this.components = components;
         this.added = added;
@@ -57,6 +65,11 @@ final class BundleInventory implements StatusSource {
                             InstalledBundles.name(bundle), origin + state(bundle), (one, other) -> one + "; " + other));
         }
         return Map.of("bundles", entries);
+    }
+
+    @Override
+    public List<String> problems() {
+        return trial.failures();
     }
 
     @Override

@@ -1,19 +1,46 @@
 package dev.quoin.operations;
 
 import dev.quoin.api.deploy.ManagedBundles;
-import dev.quoin.api.operations.Operations;
+import dev.quoin.api.operations.Operation;
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.work.AddedBundles;
+import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.Overrides;
+import dev.quoin.operations.work.UpdateCheck;
+import dev.quoin.settings.update.FallbackJars;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
-/** Finds the jars of the installed bundles from their locations and from the directory of updates. */
-record BundleJars(InstalledBundles bundles, AddedBundles added, Overrides overrides, Operations operations)
-        implements ManagedBundles {
+/** Serves the bundle {@code deploy}: it finds the bundles' jars and dependencies, and guards their changes. */
+record BundleJars(
+        InstalledBundles bundles,
+        AddedBundles added,
+        Overrides overrides,
+        BundleOperations operations,
+        Components components,
+        MemberTracker tracker,
+        UpdateCheck check,
+        LocalTrial trial)
+        implements ManagedBundles, GuardedChanges {
     @Override
     public boolean hosted() {
         return !added.isUsed();
@@ -32,5 +59,97 @@ record BundleJars(InstalledBundles bundles, AddedBundles added, Overrides overri
             }
         }
         return jars;
+    }
+
+    @Override
+    public List<CallCounter> counters() {
+        return trial.counters();
+    }
+
+    @Override
+    public List<String> failures() {
+        return trial.failures();
+    }
+
+    @Override
+    public void supervise(@Nullable Duration stepTimeout) {
+        trial.deadlines().supervise(stepTimeout);
+    }
+
+    @Override
+    public String interruptPlugins() {
+        return trial.deadlines().interrupt(false);
+    }
+
+    @Override
+    public String stuck() {
+        return trial.deadlines().stuck();
+    }
+
+    @Override
+    public Operation switchBackend(String engine, Duration time, CallCounter calls) throws OperationException {
+        return operations.switchBackend(engine, time, calls);
+    }
+
+    @Override
+    public boolean restartsMember(String bundle) {
+        BundleDependencies needs = new BundleDependencies(bundles, components);
+        return dependents(bundle).anyMatch(one -> check.holdsPorts(one) || needs.memberLivesOn(one, tracker.engine()));
+    }
+
+    @Override
+    public Map<String, Set<String>> configurationPids() {
+        Map<String, Set<String>> pids = new TreeMap<>();
+        bundles.list(true)
+                .forEach(bundle -> pids.put(InstalledBundles.name(bundle), components.configurationPids(bundle)));
+        return pids;
+    }
+
+    @Override
+    public Set<String> withDependents(Collection<String> names) {
+        Set<String> all = new TreeSet<>(names);
+        names.stream().flatMap(this::dependents).map(InstalledBundles::name).forEach(all::add);
+        return all;
+    }
+
+    private Stream<Bundle> dependents(String name) {
+        return named(name)
+                .flatMap(bundle -> BundleDependencies.withDependents(bundle).stream())
+                .filter(bundle -> bundle.getState() != Bundle.UNINSTALLED);
+    }
+
+    private Stream<Bundle> named(String name) {
+        return bundles.list(true).stream()
+                .filter(bundle -> InstalledBundles.name(bundle).equals(name));
+    }
+
+    @Override
+    public void setFallback(Map<String, Optional<Path>> jars, String engine) throws OperationException {
+        if (hosted()) {
+            return;
+        }
+        List<String> engines = engine.isEmpty() ? List.of(tracker.engine()) : List.of(tracker.engine(), engine);
+        Map<Path, Optional<Path>> sources = new HashMap<>();
+        for (Map.Entry<String, Optional<Path>> jar : jars.entrySet()) {
+            String name = jar.getKey();
+            Bundle own = named(name)
+                    .filter(bundle -> !added.contains(bundle))
+                    .findFirst()
+                    .orElse(null);
+            if (own != null) {
+                sources.put(Objects.requireNonNull(overrides.place(own)), jar.getValue());
+            } else if (jar.getValue().isPresent()
+                    || dependents(name).noneMatch(bundle -> BundleDependencies.mayOfferEngine(bundle, engines))) {
+                sources.put(added.place(name), jar.getValue());
+                sources.put(overrides.placeOfAdded(name), Optional.empty());
+            }
+        }
+        FallbackJars fallback = new FallbackJars(added.dataDirectory());
+        try {
+            fallback.write(sources);
+        } catch (IOException e) {
+            throw new OperationException(
+                    "cannot write " + fallback.file() + ": " + e, "Check free space and write permission.", e);
+        }
     }
 }

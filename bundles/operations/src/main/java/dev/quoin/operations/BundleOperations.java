@@ -9,6 +9,7 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -16,10 +17,12 @@ import dev.quoin.operations.bundles.MissingBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
+import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.StartStop;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,9 +196,14 @@ final class BundleOperations implements Operations, StatusProblems {
 
     @Override
     public Operation switchBackend(String engine) throws OperationException {
+        Duration trial = tools.bundles.has("backend." + engine) ? Duration.ZERO : LocalTrial.QUIET;
+        return switchBackend(engine, trial, new CallCounter(CallCounter.Kind.ENGINE, ""));
+    }
+
+    Operation switchBackend(String engine, Duration trial, CallCounter calls) throws OperationException {
         tools.moves.check(engine);
         return tools.thread.beginCancellable(
-                "switch to " + engine, operation -> tools.moves.switchTo(operation, engine));
+                "switch to " + engine, operation -> tools.moves.switchTo(operation, engine, trial, calls));
     }
 
     @Override

@@ -16,10 +16,13 @@ import dev.quoin.operations.work.AddedBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
+import dev.quoin.operations.work.Deadlines;
 import dev.quoin.operations.work.Launcher;
+import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.MemberHold;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Overrides;
+import dev.quoin.operations.work.PluginThreads;
 import dev.quoin.operations.work.Ports;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
@@ -64,7 +67,7 @@ final class OperationsWiring implements AutoCloseable {
     private final BundleInventory inventory;
     private final MissingBundles missing;
     private final UnavailableHandler pages;
-    private final OperationThread thread = new OperationThread(System::nanoTime);
+    private final OperationThread thread;
     private final QueryExecutor questions = new QueryExecutor();
     private final StartStop startStop;
     private final BundleOperations operations;
@@ -92,8 +95,10 @@ final class OperationsWiring implements AutoCloseable {
         Overrides overrides = new Overrides(path(context, OVERRIDES), added);
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
+        LocalTrial trial = new LocalTrial(context, new Deadlines(PluginThreads.of(bundles, added)));
+        thread = new OperationThread(System::nanoTime, trial.deadlines());
         inventory = new BundleInventory(
-                bundles, components, added, overrides, context.getBundle().getVersion());
+                bundles, components, added, overrides, context.getBundle().getVersion(), trial);
         ComponentStates componentStates = new ComponentStates(runtime, context);
         // A container also runs other products, whose components say nothing about the member.
         Predicate<Bundle> watched = bundle -> added.isUsed() || InstalledBundles.usesOurs(bundle);
@@ -103,10 +108,11 @@ final class OperationsWiring implements AutoCloseable {
                         .flatMap(bundle -> componentStates.read(bundle).stream())
                         .toList(),
                 questions::later);
-        check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context));
+        check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context), trial);
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
         missing = new MissingBundles(
                 lacks::find, readiness::failure, failedComponents, context.getProperty(Constants.FRAMEWORK_UUID));
+        missing.reportStuck(trial.deadlines()::stuck);
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components, missing);
         BundleStates states = new BundleStates(
@@ -131,7 +137,7 @@ final class OperationsWiring implements AutoCloseable {
                         new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
                 config);
-        jars = new BundleJars(bundles, added, overrides, operations);
+        jars = new BundleJars(bundles, added, overrides, operations, components, tracker, check, trial);
         socketDirectory = Path.of(directory(config));
         socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);

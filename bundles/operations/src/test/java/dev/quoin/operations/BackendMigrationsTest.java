@@ -13,7 +13,9 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.operations.work.Deadlines;
 import dev.quoin.operations.work.OperationThread;
+import dev.quoin.operations.work.PluginThreads;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,8 @@ final class BackendMigrationsTest {
     private final EndlessMove move = new EndlessMove();
     private final MemberTracker tracker = new MemberTracker();
     private final BackendMigrations moves = new BackendMigrations(tracker, "backend.stopped"::equals);
-    private final OperationThread thread = new OperationThread(System::nanoTime);
+    private final OperationThread thread =
+            new OperationThread(System::nanoTime, new Deadlines(new PluginThreads(type -> "")));
 
     @AfterEach
     void close() {

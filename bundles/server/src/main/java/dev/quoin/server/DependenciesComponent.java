@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import com.google.protobuf.Message;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.backend.ActiveBackend;
@@ -15,6 +16,9 @@ import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Rafts;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.CallCounters;
+import dev.quoin.api.trial.FilterTrial;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.access.filter.ExemptKeys;
@@ -24,9 +28,13 @@ import dev.quoin.server.access.login.Authenticators;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -41,8 +49,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
  * Active while all services that a member needs are registered. The bundle {@code operations}, also of an earlier release, stops
  * the member by disabling the component of this name.
  */
-@Component(name = "dev.quoin.server.AssembledParts", service = DependenciesComponent.class)
-public final class DependenciesComponent {
+@Component(
+        name = "dev.quoin.server.AssembledParts",
+        service = {DependenciesComponent.class, CallCounters.class, FilterTrial.class})
+public final class DependenciesComponent implements CallCounters, FilterTrial {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final FilterChain filters;
@@ -158,6 +168,17 @@ public final class DependenciesComponent {
 
     void unbindAuthenticator(Map<String, Object> properties) {
         authenticators.remove(properties);
+    }
+
+    @Override
+    public List<CallCounter> counters() {
+        return Stream.concat(filters.counters().stream(), authenticators.counters().stream())
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> check(String method, Message request, String user) {
+        return filters.checkSample(method, request, user);
     }
 
     MemberDependencies all() {

@@ -17,7 +17,9 @@ import dev.quoin.launcher.framework.StartOrder;
 import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.BundleRefresh;
 import dev.quoin.launcher.update.Updates;
+import dev.quoin.settings.update.FallbackJars;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -209,6 +211,7 @@ public final class ServerFramework {
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
             context.addServiceListener(
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
+            restoreFallback();
             Updates updates = new Updates(updatesDirectory, warnings);
             for (BundleEntry entry : bundles) {
                 install(context, entry, updates);
@@ -236,6 +239,24 @@ public final class ServerFramework {
             throw new IllegalStateException(e);
         } catch (BundleException e) {
             throw new Refusal(Form.FATAL, "framework does not start: " + e.getMessage());
+        }
+    }
+
+    private void restoreFallback() throws Refusal {
+        Path data = updatesDirectory == null ? null : Path.of(updatesDirectory).getParent();
+        if (data == null) {
+            return;
+        }
+        FallbackJars fallback = new FallbackJars(data);
+        try {
+            if (fallback.restore()) {
+                warnings.accept("the process ended during a deployment, so the member starts with its earlier bundles");
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw new Refusal(
+                    Form.FATAL,
+                    "cannot restore the bundles from before an unfinished deployment: " + e
+                            + "; correct that, or delete " + fallback.file() + " to start with the present bundles");
         }
     }
 

@@ -196,10 +196,29 @@ public final class ServerProcess {
                         services));
     }
 
+    /** Finds the code outside the launcher that is ending the process. A signal does not pass through {@link Runtime#exit}. */
+    private static Optional<StackTraceElement> callerOfExit() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(frames -> Stream.of(frames)
+                        .dropWhile(frame -> !(frame.getClassName().equals("java.lang.Runtime")
+                                && frame.getMethodName().equals("exit")))
+                        .filter(frame -> !frame.getClassName().startsWith("java."))
+                        .limit(1))
+                .filter(frame -> !frame.getClassName().startsWith("dev.quoin.launcher."))
+                .findFirst();
+    }
+
     private void end() {
         ending = true;
         if (!ended && status == 0) {
-            log.write(LogLevel.INFO, "received signal; shutting down");
+            Optional<StackTraceElement> caller = callerOfExit();
+            if (caller.isPresent()) {
+                // A service manager restarts only a process that has failed.
+                status = 1;
+                log.write(LogLevel.ERROR, "a bundle called System.exit; shutting down", "at", caller.orElseThrow());
+            } else {
+                log.write(LogLevel.INFO, "received signal; shutting down");
+            }
         }
         try {
             if (!framework.stop()) {

@@ -67,6 +67,6 @@ final class RolloutRows {
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             Files.writeString(entries.getPath("rollout"), Integer.toString(++rollouts));
         }
-        return Files.writeString(directory.resolve("cluster.yaml"), "bundles: [server.jar]\n");
+        return Files.writeString(directory.resolve("cluster.yaml"), "bundles: [server.jar]\ntrial: 0s\n");
     }
 }

@@ -1,8 +1,11 @@
 package dev.quoin.api.filter;
 
 import com.google.protobuf.Message;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** A request and its caller, as a {@link RequestFilter} sees them. Immutable. It holds no password and no token. */
@@ -29,6 +32,25 @@ public interface FilteredRequest {
      * branches of a transaction and of its nested transactions.
      */
     List<PutRequest> puts();
+
+    /**
+     * Returns every deletion that the request could execute: the request itself if it is a {@code DeleteRange}, or the deletions in both
+     * branches of a transaction and of its nested transactions. A deletion with a {@code range_end} covers a range of keys. The keys that
+     * are deleted with their lease are not included.
+     */
+    default List<DeleteRangeRequest> deletes() {
+        if (message() instanceof TxnRequest txn) {
+            return deletesOf(txn).toList();
+        }
+        return message() instanceof DeleteRangeRequest delete ? List.of(delete) : List.of();
+    }
+
+    private static Stream<DeleteRangeRequest> deletesOf(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .flatMap(op -> op.hasRequestDeleteRange()
+                        ? Stream.of(op.getRequestDeleteRange())
+                        : deletesOf(op.getRequestTxn()));
+    }
 
     /**
      * Returns how many watchers the user will have on this member if this request to the Watch service is allowed. The

@@ -17,7 +17,7 @@
  * }</pre>
  */
 @Export
-@Version("1.0.1")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.filter;
 

@@ -16,7 +16,7 @@ public interface Absence {
     /** Returns whether a bundle is being replaced, in which case missing services are expected to return shortly. */
     boolean replacing();
 
-    /** Returns the components of running bundles that failed to activate, a line each with the bundle, the component and the cause. */
+    /** Returns the components of running bundles that failed to activate, a line each with the bundle, the component and the exception's class. */
     default List<String> failedComponents() {
         return List.of();
     }

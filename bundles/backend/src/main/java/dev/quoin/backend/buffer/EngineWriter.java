@@ -3,10 +3,14 @@ package dev.quoin.backend.buffer;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Durability;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.size.Sizes;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,13 @@ public final class EngineWriter {
     private @Nullable Consumer<WriteBuffer> tee;
     private final RetiredEngines retired = new RetiredEngines();
 
+    /** The directories of the retired engines that are not closed and removed yet. */
+    private final Set<String> retiring = ConcurrentHashMap.newKeySet();
+
+    /** While an engine is on trial, the one before it takes every write too. */
+    private record Trial(OpenEngine former, CallCounter calls) {}
+
+    private volatile @Nullable Trial trial;
     private volatile long sizeOnDisk;
     private volatile Sizes sizes;
     private volatile BackendFactory factory;
@@ -97,7 +108,7 @@ public final class EngineWriter {
         WriterWork work = queue.next();
         while (!(work instanceof WriterWork.Stop)) {
             try {
-                perform(work);
+                performOrEndTrial(work);
             } catch (BackendException e) {
                 log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
                 queue.fail(e);
@@ -110,12 +121,49 @@ public final class EngineWriter {
         }
     }
 
+    /** The former engine is written last, so after a failure of the new one it can do the same work. */
+    private void performOrEndTrial(WriterWork work) throws BackendException {
+        try {
+            perform(work);
+        } catch (BackendException | RuntimeException | Error e) {
+            Trial running = trial;
+            if (running == null || queue.failure() != null) {
+                throw e;
+            }
+            log.error("storage engine {} failed in its trial", engineName(), e);
+            running.calls().failed(e);
+            abandonTrial();
+            perform(work);
+        }
+    }
+
+    /** Repeats a write on the former engine during a trial. A null batch stands for a sync. */
+    private void mirror(@Nullable WriteBuffer batch, Durability durability) throws BackendException {
+        Trial running = trial;
+        if (running == null) {
+            return;
+        }
+        try {
+            if (batch == null) {
+                running.former().backend.sync();
+            } else {
+                running.calls().count();
+                running.former().backend.apply(new ChecksummedBatch(batch), durability);
+            }
+        } catch (BackendException | RuntimeException | Error e) {
+            queue.fail(new BackendException(
+                    "storage engine " + running.former().factory.name() + ": " + e, e));
+            throw e;
+        }
+    }
+
     private void perform(WriterWork work) throws BackendException {
         if (work instanceof WriterWork.Apply apply) {
             apply(apply.batch());
         } else if (work instanceof WriterWork.Sync sync) {
             long begun = System.nanoTime();
             engine.backend.sync();
+            mirror(null, Durability.SYNCED);
             syncedNanos = System.nanoTime();
             meters.committed(syncedNanos - begun);
             queue.synced(sync.number());
@@ -140,8 +188,9 @@ public final class EngineWriter {
         if (copying != null) {
             copying.accept(batch);
         }
-        SharedSnapshot newest = engine.snapshot();
         measure();
+        SharedSnapshot newest = engine.snapshot();
+        mirror(batch, sync ? Durability.SYNCED : Durability.BUFFERED);
         queue.applied(newest);
     }
 
@@ -188,6 +237,17 @@ public final class EngineWriter {
         Completion.await(done);
     }
 
+    /** Returns the counter for the calls of an engine that is on trial, or null. Any thread. */
+    public @Nullable CallCounter trialCalls() {
+        Trial running = trial;
+        return running == null ? null : running.calls();
+    }
+
+    /** Returns whether a retired engine still uses this directory. Any thread. */
+    public boolean isRetiring(String directory) {
+        return retiring.contains(directory);
+    }
+
     // ---- for tasks of callAtBoundary()
 
     public OpenEngine engine() {
@@ -208,8 +268,38 @@ public final class EngineWriter {
         measure();
     }
 
+    /** Switches to an engine that holds the same state, and keeps the present one up to date. */
+    public void beginTrial(OpenEngine target, CallCounter calls) throws BackendException {
+        trial = new Trial(engine, calls);
+        flipTo(target, target.snapshot());
+    }
+
+    /** Stops writing to the former engine, and returns it. */
+    public OpenEngine passTrial() {
+        OpenEngine former = Objects.requireNonNull(trial).former();
+        trial = null;
+        return former;
+    }
+
+    /** Switches back to the former engine, unless the trial has ended. */
+    public void abandonTrial() throws BackendException {
+        if (trial != null) {
+            engine = passTrial();
+            try {
+                flipTo(engine, engine.snapshot());
+            } catch (BackendException e) {
+                queue.fail(e);
+                throw e;
+            }
+        }
+    }
+
     /** Closes an engine that is no longer written when its last reader has gone, or when the store is closed. */
     public void retire(OpenEngine old, Runnable whenClosed) {
-        retired.add(old, whenClosed);
+        retiring.add(old.directory);
+        retired.add(old, () -> {
+            whenClosed.run();
+            retiring.remove(old.directory);
+        });
     }
 }

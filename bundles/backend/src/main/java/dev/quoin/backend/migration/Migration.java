@@ -8,6 +8,7 @@ import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveProgress.Step;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreMove;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.buffer.BatchQueue;
 import dev.quoin.backend.buffer.EngineWriter;
 import dev.quoin.backend.buffer.WriterWork;
@@ -15,6 +16,7 @@ import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +53,7 @@ public final class Migration implements StoreMove {
     private final String from;
     private final BackendFactory target;
     private final @Nullable String configured;
+    private final Trial trial;
     private final ProgressReport report;
     private final AtomicReference<Fate> fate = new AtomicReference<>(Fate.OPEN);
     private final CompletableFuture<MoveProgress> ended = new CompletableFuture<>();
@@ -64,6 +67,13 @@ public final class Migration implements StoreMove {
     /** Lets the marker change unless another store has taken it over. */
     public interface MarkerGuard {
         void flip(WriterWork.BoundaryTask flip) throws BackendException;
+    }
+
+    /** The time for which the copy serves before the old store is given up, and the counter of its calls in that time. */
+    public record Trial(Duration time, CallCounter calls) {
+        public static Trial of(Duration time) {
+            return new Trial(time, new CallCounter(CallCounter.Kind.ENGINE, ""));
+        }
     }
 
     public record Dependencies(
@@ -83,7 +93,9 @@ public final class Migration implements StoreMove {
             Dependencies dependencies,
             BackendFactory target,
             @Nullable String configured,
+            Trial trial,
             Consumer<MoveProgress> listener) {
+        this.trial = trial;
         this.dependencies = dependencies;
         this.from = dependencies.writer().factory().name();
         this.target = target;
@@ -263,27 +275,38 @@ public final class Migration implements StoreMove {
             throw new BackendException("the backend marker is missing");
         }
         String name = marker.next(target.name());
+        if (dependencies.writer().isRetiring(name)) {
+            throw new BackendException(
+                    "the copy of an earlier attempt is still open; try again, or restart the member");
+        }
+        Changeover changeover = new Changeover(
+                dependencies, trial, new Marker(name, configured == null ? marker.configured() : configured));
         // Something may be left of an attempt that failed.
         directory.remove(name);
         OpenEngine opened = null;
         boolean flipped = false;
         try (TeeQueue tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX)) {
             opened = directory.open(target, name);
-            move(opened, new Marker(name, configured == null ? marker.configured() : configured), tee);
+            move(opened, changeover, tee);
             flipped = true;
         } finally {
             if (!flipped) {
-                giveUp(opened, name);
+                changeover.giveUp(opened);
             }
         }
     }
 
-    private void move(OpenEngine to, Marker marker, TeeQueue tee) throws BackendException {
+    private void move(OpenEngine to, Changeover changeover, TeeQueue tee) throws BackendException {
         EngineWriter writer = dependencies.writer();
         AtomicReference<@Nullable SharedSnapshot> pinned = new AtomicReference<>();
         writer.callAtBoundary(() -> {
             pinned.set(writer.engine().snapshot());
-            writer.teeInto(tee::add);
+            // A copier that hangs in the new engine never notices a cancellation, and its queue must not fill the disk.
+            writer.teeInto(batch -> {
+                if (fate.get() != Fate.CANCELED) {
+                    tee.add(batch);
+                }
+            });
         });
         SharedSnapshot copied = pinned.get();
         if (copied == null) {
@@ -301,11 +324,15 @@ public final class Migration implements StoreMove {
             report.behind(batches);
             betweenPieces(tee, 0);
         });
+        changeover.tryCopy(to, written, this::checkGoingOn, () -> report.behind(0));
         checkGoingOn();
         if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
             checkGoingOn();
         }
-        writer.callAtBoundary(() -> dependencies.guard().flip(() -> flip(to, marker, written)));
+        writer.callAtBoundary(() -> dependencies.guard().flip(() -> {
+            checkGoingOn();
+            changeover.flip(to, written);
+        }));
     }
 
     private static long pairs(SharedSnapshot snapshot) throws BackendException {
@@ -314,55 +341,6 @@ public final class Migration implements StoreMove {
             pairs += snapshot.stored().count(bucket);
         }
         return pairs;
-    }
-
-    /** Replays the last batches, replaces the marker and switches engines. Runs on the writer thread, which pauses for it. */
-    private void flip(OpenEngine to, Marker marker, CatchUp written) throws BackendException {
-        checkGoingOn();
-        written.finish();
-        EngineWriter writer = dependencies.writer();
-        SharedSnapshot newest = to.snapshot();
-        OpenEngine old = writer.engine();
-        try {
-            dependencies.directory().prepare(to, marker);
-        } catch (BackendException e) {
-            newest.release();
-            throw e;
-        }
-        try {
-            dependencies.directory().activate();
-        } catch (BackendException e) {
-            // It is unknown which directory the marker names after a restart, so neither may be written any more.
-            newest.release();
-            dependencies.queue().fail(e);
-            throw e;
-        }
-        writer.retire(old, () -> removeOld(old.directory));
-        writer.flipTo(to, newest);
-    }
-
-    private void removeOld(String name) {
-        try {
-            dependencies.directory().remove(name);
-        } catch (BackendException e) {
-            log.warn("{}; will retry at the next start", e.getMessage());
-        }
-    }
-
-    /** Deletes the new directory, unless the marker may already name it. */
-    private void giveUp(@Nullable OpenEngine to, String name) throws BackendException {
-        try {
-            if (to != null) {
-                to.backend.close();
-            }
-        } catch (BackendException | RuntimeException e) {
-            // Closing writes, so it fails on a full disk.
-            log.debug("closing {}", name, e);
-        }
-        if (fate.get() != Fate.SEALED || dependencies.queue().failure() == null) {
-            removeOld(name);
-        }
-        dependencies.writer().callAtBoundary(() -> dependencies.writer().teeInto(null));
     }
 
     private final class CopyProgress implements SnapshotCopy.Progress {

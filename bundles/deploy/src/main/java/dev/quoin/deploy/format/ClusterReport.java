@@ -2,14 +2,17 @@ package dev.quoin.deploy.format;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The answer to {@link DeployMethods#STATUS}.
  *
  * @param cluster the name for which documents must be signed
- * @param signed the answering member's deployment, whose signature it has verified
+ * @param signed the answering member's deployment
  * @param keyProblem why {@link Deployment#KEY} does not hold that deployment, or the empty string
  * @param inspections the inspections by member ID, if they were asked for
+ * @param verified whether the answering member has verified the deployment's signature; a member of release 1.1.0 does not tell
+ * @param clientUrls the members' client URLs
  */
 public record ClusterReport(
         String cluster,
@@ -18,7 +21,22 @@ public record ClusterReport(
         String failure,
         String keyProblem,
         List<Peer> members,
-        Map<String, Inspection> inspections) {
+        Map<String, Inspection> inspections,
+        Verified verified,
+        List<String> clientUrls) {
+    /** Tells whether one of the member's public keys has signed its copy of the document. */
+    public enum Verified {
+        YES,
+        NO,
+        UNKNOWN
+    }
+
+    /** Supplies what a member of release 1.1.0 does not report. */
+    public ClusterReport {
+        verified = Objects.requireNonNullElse(verified, Verified.UNKNOWN);
+        clientUrls = Objects.requireNonNullElse(clientUrls, List.of());
+    }
+
     /** Returns a serial number that every member accepts, even one whose own document the others refuse. */
     public long nextSerial() throws DeployException {
         List<String> refused =

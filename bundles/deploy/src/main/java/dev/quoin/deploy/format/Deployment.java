@@ -1,6 +1,7 @@
 package dev.quoin.deploy.format;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The document that an operator signs.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param previous what the cluster ran before, and returns to if the rollout fails
  * @param previousEngine the engine that all members used before, or the empty string if they differed
  * @param members the IDs of the members that checked it; the rollout waits for these when they stop answering
+ * @param earlier the last content that differed from {@code previous}, if there was one
  */
 public record Deployment(
         int format,
@@ -19,11 +21,32 @@ public record Deployment(
         Content content,
         Content previous,
         String previousEngine,
-        List<String> members) {
+        List<String> members,
+        Trial trial,
+        List<Content> earlier) {
     public static final int FORMAT = 1;
     public static final String KEY = "_quoin/deploy/deployment";
     public static final Deployment NONE =
             new Deployment(FORMAT, Purpose.APPLY, "", 0, Content.EMPTY, Content.EMPTY, "", List.of());
+
+    /** Supplies what the documents of release 1.1.0 lack. */
+    public Deployment {
+        trial = Objects.requireNonNullElse(trial, Trial.DEFAULT);
+        earlier = Objects.requireNonNullElse(earlier, List.of());
+    }
+
+    /** Creates a document with the default trial, and without an earlier content. */
+    public Deployment(
+            int format,
+            Purpose purpose,
+            String cluster,
+            long serial,
+            Content content,
+            Content previous,
+            String previousEngine,
+            List<String> members) {
+        this(format, purpose, cluster, serial, content, previous, previousEngine, members, Trial.DEFAULT, List.of());
+    }
 
     /** Tells what the signature permits. */
     public enum Purpose {
@@ -40,6 +63,26 @@ public record Deployment(
     }
 
     public Deployment forCheck() {
-        return new Deployment(format, Purpose.CHECK, cluster, serial, content, previous, previousEngine, members);
+        return new Deployment(
+                format, Purpose.CHECK, cluster, serial, content, previous, previousEngine, members, trial, earlier);
+    }
+
+    /** Returns whether the members are going back to code that has served before. */
+    public boolean isReturn(Outcome outcome) {
+        return outcome == Outcome.FAILED || purpose == Purpose.ROLLBACK;
+    }
+
+    /** Returns {@code previous}, with the engine that a rollback must restore. */
+    public Content before() {
+        boolean switched = previous.engine().isEmpty()
+                && !content.engine().isEmpty()
+                && !content.engine().equals(previousEngine);
+        return switched ? previous.withEngine(previousEngine) : previous;
+    }
+
+    /** Returns the last content that differed from the {@link #goal}, if there was one. */
+    public List<Content> lastDifferent(Outcome outcome) {
+
+        return outcome == Outcome.FAILED || before().equals(content) ? earlier : List.of(before());
     }
 }

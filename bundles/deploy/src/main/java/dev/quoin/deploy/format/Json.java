@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts public records to and from JSON. Every component of a record must be present; unknown fields are ignored. */
+/** Converts public records to and from JSON. Every component of a record must be present, unless its constructor has a default; unknown fields are ignored. */
 public final class Json {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 

@@ -10,6 +10,9 @@ package dev.quoin.deploy.format;
  * @param holdsClients whether client requests wait because it lacks the deployment
  * @param joined whether it has ever had what the cluster runs
  * @param refused the hash of a peer's document that it does not accept, or the empty string
+ * @param makesTrials false for a member of release 1.1.0, which reports none of the following
+ * @param requests the requests that the new code has seen in its trial, or -1 if there was none
+ * @param stuck whether a plugin hung when the member took it back, so that it needs a restart
  */
 public record Progress(
         String digest,
@@ -20,8 +23,25 @@ public record Progress(
         String activity,
         boolean holdsClients,
         boolean joined,
-        String refused) {
+        String refused,
+        boolean makesTrials,
+        long requests,
+        boolean stuck) {
     public static final Progress NONE = new Progress("", 0, Outcome.COMPLETE, "", Phase.PENDING, "", false, false, "");
+
+    /** Creates the progress of a member that makes no trials. */
+    public Progress(
+            String digest,
+            long serial,
+            Outcome outcome,
+            String failure,
+            Phase phase,
+            String activity,
+            boolean holdsClients,
+            boolean joined,
+            String refused) {
+        this(digest, serial, outcome, failure, phase, activity, holdsClients, joined, refused, false, -1, false);
+    }
 
     /** Describes the phase in a few words. */
     public String state() {

@@ -62,6 +62,10 @@ public record SignedDeployment(String document, String signature) {
         }
         deployment.content().validate();
         deployment.previous().validate();
+        deployment.trial().validate();
+        for (Content earlier : deployment.earlier()) {
+            earlier.validate();
+        }
         return deployment;
     }
 

@@ -1,5 +1,7 @@
 package dev.quoin.deploy.local;
 
+import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.api.trial.Secrets;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Setting;
@@ -8,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -25,6 +27,7 @@ import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.ConfigurationListener;
+import org.slf4j.LoggerFactory;
 
 /** Writes a deployment's configurations to Config Admin. Messages name PIDs and properties, and never a value. */
 public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services) {
@@ -36,7 +39,6 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
     private static final String BARRIER = "dev.quoin.deploy.barrier";
     private static final String ANY_LOCATION = "?";
     private static final int SECRET_BYTES_MAX = 1 << 20;
-    private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(60);
 
     /** Returns the PIDs whose properties are not those of the content. */
     List<String> differing(Content content) throws DeployException {
@@ -62,35 +64,48 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
                 .toList();
     }
 
-    void write(Content content) throws DeployException {
-        for (String pid : differing(content)) {
-            try {
-                Map<String, Object> local = read(pid);
-                if (!local.isEmpty() && !local.containsKey(MARK)) {
-                    open(backup(pid)).update(FrameworkUtil.asDictionary(local));
+    /** Writes those of the PIDs that the content has, and removes the others. */
+    void write(Content content, List<String> pids) throws DeployException {
+        try {
+            for (String pid : pids) {
+                if (content.configurations().containsKey(pid)) {
+                    write(content, pid);
+                } else {
+                    remove(pid);
                 }
-                open(pid).update(FrameworkUtil.asDictionary(resolve(content, pid)));
-                awaitDelivery();
-            } catch (IOException e) {
-                throw new DeployException("cannot write the configuration " + pid + ": " + e.getMessage(), e);
             }
+            if (!pids.isEmpty()) {
+                awaitDelivery();
+                // The bundle config may have written a key's value at the same moment, and has now withdrawn its
+                // targeted PIDs.
+                for (String pid : pids) {
+                    if (content.configurations().containsKey(pid) && !read(pid).containsKey(MARK)) {
+                        write(content, pid);
+                    }
+                }
+                awaitDelivery();
+            }
+        } catch (IOException e) {
+            throw new DeployException(
+                    "cannot change the configurations " + String.join(", ", pids) + ": " + e.getMessage(), e);
         }
     }
 
-    void prune(Content content) throws DeployException {
-        for (String pid : obsolete(content)) {
-            try {
-                Map<String, Object> local = read(backup(pid));
-                if (local.isEmpty()) {
-                    open(pid).delete();
-                } else {
-                    open(pid).update(FrameworkUtil.asDictionary(local));
-                    open(backup(pid)).delete();
-                }
-                awaitDelivery();
-            } catch (IOException e) {
-                throw new DeployException("cannot remove the configuration " + pid + ": " + e.getMessage(), e);
-            }
+    private void write(Content content, String pid) throws DeployException, IOException {
+        Map<String, Object> local = read(pid);
+        if (!local.isEmpty() && !local.containsKey(MARK)) {
+            open(backup(pid)).update(FrameworkUtil.asDictionary(local));
+        }
+        open(pid).update(FrameworkUtil.asDictionary(resolve(content, pid)));
+    }
+
+    private void remove(String pid) throws DeployException, IOException {
+        Map<String, Object> local = read(backup(pid));
+        if (!local.isEmpty()) {
+            open(pid).update(FrameworkUtil.asDictionary(local));
+            open(backup(pid)).delete();
+        } else if (read(pid).containsKey(MARK)) {
+            open(pid).delete();
         }
     }
 
@@ -105,7 +120,11 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
         ServiceRegistration<?> registration = context.registerService(ConfigurationListener.class, listener, null);
         try {
             open(BARRIER).delete();
-            services.await(delivered, DELIVERY_LIMIT);
+            services.await(delivered, services.stepTimeout);
+        } catch (IOException e) {
+            String hanging =
+                    services.guards().map(GuardedChanges::interruptPlugins).orElse("");
+            throw hanging.isEmpty() ? e : new IOException(hanging, e);
         } finally {
             registration.unregister();
         }
@@ -149,12 +168,23 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
                     switch (entry.getValue().kind()) {
                         case TEXT -> values.get(0);
                         case LIST -> values.toArray(String[]::new);
-                        case FILE -> file(values.get(0), subject);
-                        case ENV -> variable(values.get(0), subject);
+                        case FILE -> secret(file(values.get(0), subject));
+                        case ENV -> secret(variable(values.get(0), subject));
                     });
         }
         properties.put(MARK, properties.keySet().toString());
         return properties;
+    }
+
+    /** Has a value masked from now on. Quoin's log takes the list as a {@code Consumer}; a host's log does not. */
+    @SuppressWarnings("unchecked") // The class's name tells what it consumes.
+    private static synchronized String secret(String value) {
+        List<String> all = Secrets.add(value);
+        if (LoggerFactory.getILoggerFactory() instanceof Consumer<?> log
+                && log.getClass().getName().startsWith("dev.quoin.")) {
+            ((Consumer<List<String>>) log).accept(all);
+        }
+        return value;
     }
 
     private static String variable(String name, String subject) throws DeployException {

@@ -5,19 +5,21 @@ import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
-import dev.quoin.api.operations.Step;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.CallWatch;
+import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.Inventory;
 import dev.quoin.deploy.rollout.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.jar.Attributes;
 import java.util.stream.Collectors;
@@ -35,7 +39,7 @@ import org.osgi.framework.Constants;
 
 /** Changes the member through {@link Operations}, so that each change has the checks and the rollback of a local command. */
 public final class FrameworkInstallation implements Installation {
-    private static final Duration SETTLING_LIMIT = Duration.ofSeconds(30);
+
     private static final long SETTLING_POLL_MILLIS = 100;
 
     private final BundleContext context;
@@ -44,7 +48,10 @@ public final class FrameworkInstallation implements Installation {
     private final Configurations configurations;
     private final GateRegistration gate;
     private final TrialFramework trial;
+    private final OperationRunner runner;
+    private final RequestTrial requests;
     private final FileHashes hashes = new FileHashes();
+    private BooleanSupplier abandoned = () -> false;
 
     public FrameworkInstallation(
             BundleContext context,
@@ -58,25 +65,98 @@ public final class FrameworkInstallation implements Installation {
         this.configurations = configurations;
         this.gate = gate;
         trial = new TrialFramework(context);
+        runner = new OperationRunner(services, jars);
+        requests = new RequestTrial(context, services);
     }
 
-    /** Waits until the bundle {@code operations} runs, and has no operation in progress. */
-    ManagedBundles idle() {
-        while (true) {
-            services.requireRunning();
-            ManagedBundles present = services.bundles.get();
-            if (present != null && !isBusy(present.operations())) {
-                return present;
+    /** Waits until the bundle {@code operations} runs, but not for its operation, which a rollback may have to end. */
+    ManagedBundles present() throws DeployException {
+        return runner.present();
+    }
+
+    private ManagedBundles idle() throws DeployException {
+        return runner.idle();
+    }
+
+    private GuardedChanges guards() throws DeployException {
+        return OperationRunner.guards(present());
+    }
+
+    @Override
+    public String process() {
+        return context.getProperty(Constants.FRAMEWORK_UUID);
+    }
+
+    @Override
+    public String stuck() {
+        return services.guards().map(GuardedChanges::stuck).orElse("");
+    }
+
+    @Override
+    public void limit(Duration stepTimeout, BooleanSupplier condition) {
+        services.stepTimeout = stepTimeout;
+        abandoned = condition;
+    }
+
+    @Override
+    public void setFallback(Content content, List<String> managed, String engine) throws DeployException {
+        Map<String, Optional<Path>> files = new TreeMap<>();
+        managed.forEach(name -> files.put(name, Optional.empty()));
+        for (Artifact bundle : inventory().applicable(content)) {
+            if (jars.has(bundle.sha256())) {
+                files.put(bundle.name(), Optional.of(jars.path(bundle.sha256())));
+            } else {
+                files.remove(bundle.name());
             }
-            services.pause();
+        }
+        try {
+            guards().setFallback(files, engine);
+        } catch (OperationException e) {
+            throw new DeployException(e.reason(), e);
         }
     }
 
-    private static boolean isBusy(Operations operations) {
-        return operations
-                .latest()
-                .filter(operation -> !operation.step().isLast())
-                .isPresent();
+    @Override
+    public Map<String, Set<String>> readers() throws DeployException {
+        return guards().configurationPids();
+    }
+
+    @Override
+    public Set<String> withDependents(Set<String> bundles) throws DeployException {
+        Set<String> all = new TreeSet<>(guards().withDependents(bundles));
+        for (String bundle : bundles) {
+            if (restartsMember(bundle)) {
+                // The member's own requests are counted where they arrive.
+                all.add("dev.quoin.v3");
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public boolean restartsMember(String bundle) throws DeployException {
+        return guards().restartsMember(bundle);
+    }
+
+    @Override
+    public void check(List<Sample> samples) throws DeployException {
+        for (Sample sample : samples) {
+            requests.check(sample);
+        }
+    }
+
+    @Override
+    public long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
+            throws DeployException {
+        CallWatch watch = new CallWatch(requests, bundles);
+        release.run();
+        return requests.follow(watch, time, abandoned, progress);
+    }
+
+    @Override
+    public void hold(List<String> bundles) {
+        services.requireRunning();
+        gate.hold(bundles);
     }
 
     @Override
@@ -120,7 +200,7 @@ public final class FrameworkInstallation implements Installation {
 
     @Override
     public String problem(Inventory planned) throws DeployException {
-        ManagedBundles managed = idle();
+        ManagedBundles managed = present();
         Map<String, ManagedBundles.Jars> files = managed.jars();
         Inventory now = inventory(managed);
         Set<String> excused = named(Bundle.INSTALLED);
@@ -160,84 +240,49 @@ public final class FrameworkInstallation implements Installation {
     }
 
     @Override
-    public void apply(Change change, boolean repeated, Consumer<String> progress) throws DeployException {
-        if (change.kind() == Change.Kind.SWITCH) {
-            // The engine is not known while the member starts.
-            settle(() -> "");
-            if (inventory().engine().equals(change.name())) {
-                return;
-            }
+    public long switchEngine(String engine, Duration time, Consumer<String> progress) throws DeployException {
+        // The engine is not known while the member starts.
+        settle(() -> "");
+        CallCounter calls = new CallCounter(CallCounter.Kind.ENGINE, "");
+        if (!inventory().engine().equals(engine)) {
+            runner.run(
+                    Change.of(Change.Kind.SWITCH, engine),
+                    managed -> OperationRunner.guards(managed).switchBackend(engine, time, calls),
+                    abandoned,
+                    progress);
         }
-        ManagedBundles managed = idle();
-        Optional<Operation> earlier = managed.operations().latest();
+        return calls.requests();
+    }
+
+    @Override
+    public void apply(Change change, Swap swap, boolean repeated, Consumer<String> progress) throws DeployException {
+        Optional<Operation> earlier = idle().operations().latest();
         if (repeated && earlier.isPresent()) {
-            requireSuccess(change, earlier.orElseThrow().step());
+            OperationRunner.requireSuccess(change, earlier.orElseThrow().step());
         }
+        ConfigurationSwap listener = new ConfigurationSwap(configurations, change.name(), swap);
+        context.addBundleListener(listener);
         try {
-            Operation operation = begin(managed.operations(), change);
-            while (!operation.step().isLast() && managed.equals(services.bundles.get())) {
-                report(operation.step(), progress);
-                services.pause();
-            }
-            requireSuccess(change, operation.step());
-        } catch (OperationException e) {
-            // If a local command came first, the change is planned again after it.
-            if (!isBusy(managed.operations())) {
-                throw new DeployException("cannot " + change.describe() + ": " + e.reason(), e);
-            }
+            runner.run(change, managed -> runner.begin(managed.operations(), change), abandoned, progress);
+        } finally {
+            context.removeBundleListener(listener);
         }
-    }
-
-    private static void report(Step step, Consumer<String> progress) {
-        Step.Amount amount = step.amount();
-        if (!step.text().isEmpty()) {
-            progress.accept(step.text()
-                    + (amount.keysTotal() == 0 ? "" : ", " + 5 * (20 * amount.keys() / amount.keysTotal()) + " %"));
-        }
-    }
-
-    private static void requireSuccess(Change change, Step step) throws DeployException {
-        if (step.isLast() && step.outcome() != Step.Outcome.DONE) {
-            throw new DeployException("cannot " + change.describe() + ": " + step.text());
-        }
-    }
-
-    private Operation begin(Operations operations, Change change) throws OperationException, DeployException {
-        List<Path> files = new ArrayList<>();
-        for (Artifact jar : change.jars()) {
-            if (!jars.has(jar.sha256())) {
-                throw new DeployException("the member's copy of " + jar.label() + " is missing or damaged");
-            }
-            files.add(jars.path(jar.sha256()));
-        }
-        return switch (change.kind()) {
-            case INSTALL -> operations.install(files);
-            case UPDATE -> operations.update(change.name(), files.get(0));
-            case REVERT -> operations.revert(change.name());
-            case START -> operations.start(change.name());
-            case SWITCH -> operations.switchBackend(change.name());
-            case UNINSTALL -> operations.uninstall(change.name());
-            case STOP -> operations.stop(change.name());
-        };
+        listener.requireSuccess();
     }
 
     @Override
     public List<String> unconfigured(Content content) throws DeployException {
-        return configurations.differing(content);
+        return Stream.concat(configurations.differing(content).stream(), configurations.obsolete(content).stream())
+                .toList();
     }
 
     @Override
-    public void configure(Content content) throws DeployException {
-        configurations.write(content);
+    public void configure(Content content, List<String> pids) throws DeployException {
+        configurations.write(content, pids);
     }
 
     @Override
-    public void pruneConfigurations(Content content) throws DeployException {
-        configurations.prune(content);
-    }
-
-    @Override
-    public List<String> broken() {
+    public List<String> broken() throws DeployException {
         Operations operations = idle().operations();
         return Stream.concat(
                         operations.failedComponents().keySet().stream(),
@@ -302,13 +347,17 @@ public final class FrameworkInstallation implements Installation {
                     : "the member does not serve; 'quoin status' on it shows why";
             if (problem.isEmpty()) {
                 return;
+            } else if (abandoned.getAsBoolean()) {
+                throw new DeployException(problem);
             } else if (member != null
                     && (member.serving()
                             ? !member.hasLeader()
                             : !member.waitingFor().isEmpty())) {
                 since = System.nanoTime();
-            } else if (System.nanoTime() - since > SETTLING_LIMIT.toNanos()) {
-                throw new DeployException(problem);
+            } else if (System.nanoTime() - since > services.stepTimeout.toNanos()) {
+                // A component may hang on a thread of SCR or of the member.
+                String hanging = guards().interruptPlugins();
+                throw new DeployException(hanging.isEmpty() ? problem : hanging);
             }
             services.pause(SETTLING_POLL_MILLIS);
         }

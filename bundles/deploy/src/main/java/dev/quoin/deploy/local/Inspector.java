@@ -1,10 +1,10 @@
 package dev.quoin.deploy.local;
 
 import dev.quoin.api.backend.InstalledBackend;
-import dev.quoin.api.deploy.DeploymentGate;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 public record Inspector(
         Services services, FrameworkInstallation installation, Configurations configurations, StateStore store) {
     /** The bundles without whose services a rollout could neither continue nor return. */
-    private static final Set<String> COOPERATING = Set.of("dev.quoin.operations", "dev.quoin.server");
+    private static final Set<String> COOPERATING =
+            Set.of("dev.quoin.deploy", "dev.quoin.operations", "dev.quoin.server");
 
     private static final String HOSTED = "its host manages the bundles, so the deployment's bundles are not installed";
 
@@ -55,9 +56,10 @@ public record Inspector(
                     inventory.engine(),
                     originals,
                     state.intent().open() ? List.of() : differences(inventory, running),
-                    notes);
+                    notes,
+                    services.guards().map(GuardedChanges::failures).orElse(List.of()));
         } catch (DeployException e) {
-            return new Inspection("", Map.of(), List.of(e.reason()), List.of());
+            return new Inspection("", Map.of(), List.of(e.reason()), List.of(), List.of());
         }
     }
 
@@ -100,16 +102,21 @@ public record Inspector(
 
     /** Returns what the member would do to reach a content, and throws if it is clear that this would fail. The jars must be stored. */
     public List<String> check(Content content) throws DeployException {
-        Inventory inventory = installation.inventory();
-        Operations operations = installation.idle().operations();
+        if (!installation.stuck().isEmpty()) {
+            throw new DeployException(installation.stuck());
+        }
+        ManagedBundles managed = installation.present();
+        Inventory inventory = installation.inventory(managed);
+        Operations operations = managed.operations();
         List<Change> changes = new ChangePlanner(content, store.get().managed()).plan(inventory, installation);
         List<String> lines = new ArrayList<>();
         configurations.differing(content).forEach(pid -> lines.add("configure " + pid));
 
         boolean mayBringEngine = false;
         for (Artifact bundle : inventory.applicable(content)) {
-            if (COOPERATING.contains(bundle.name()) && !installation.mayUse(bundle, DeploymentGate.class)) {
-                throw new DeployException(bundle.label() + " is of a release that cannot follow deployments");
+            if (COOPERATING.contains(bundle.name()) && !installation.mayUse(bundle, GuardedChanges.class)) {
+                throw new DeployException(bundle.label()
+                        + " is of an earlier release, with which this member could not follow deployments");
             }
             mayBringEngine |= !bundle.name().matches("dev\\.quoin\\.(?!backend\\.).*")
                     && installation.mayUse(bundle, InstalledBackend.class);

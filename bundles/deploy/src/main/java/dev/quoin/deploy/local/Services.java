@@ -3,9 +3,12 @@ package dev.quoin.deploy.local;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.deploy.format.Trial;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -22,6 +25,9 @@ public final class Services {
     public final AtomicReference<@Nullable ManagedBundles> bundles = new AtomicReference<>();
     public final AtomicReference<@Nullable PeerTransports> peers = new AtomicReference<>();
 
+    /** The deadline of the steps of the latest change. */
+    volatile Duration stepTimeout = Duration.ofMillis(Trial.DEFAULT.stepMillis());
+
     private static final long POLL_MILLIS = 20;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final BooleanSupplier frameworkStops;
@@ -36,6 +42,11 @@ public final class Services {
             throw new IOException("the member is starting or stopping");
         }
         return present;
+    }
+
+    /** Returns the guards of the bundle {@code operations}, while that runs. */
+    Optional<GuardedChanges> guards() {
+        return bundles.get() instanceof GuardedChanges present ? Optional.of(present) : Optional.empty();
     }
 
     /** Ends all waits. No thread is interrupted, because one may be reading from the storage engine. */

@@ -26,6 +26,20 @@ public record Change(Kind kind, String name, List<Artifact> jars) {
         return new Change(kind, name, List.of());
     }
 
+    /** Returns the names of the bundles that it changes. */
+    public List<String> bundles() {
+        return switch (kind) {
+            case INSTALL -> jars.stream().map(Artifact::name).toList();
+            case SWITCH -> List.of();
+            default -> List.of(name);
+        };
+    }
+
+    /** Returns whether it replaces one version of a bundle with another. */
+    public boolean replaces() {
+        return kind == Kind.UPDATE || kind == Kind.REVERT;
+    }
+
     public String describe() {
         String labels = jars.stream().map(Artifact::label).collect(Collectors.joining(", "));
         return switch (kind) {

@@ -60,7 +60,12 @@ public record ChangePlanner(Content target, Collection<String> managed) {
 
     /** Returns the first change after which all bundles still resolve, or nothing if the member has reached the target. */
     public Optional<Change> next(Inventory inventory, Resolver resolver) throws DeployException {
-        List<Change> changes = outstanding(inventory);
+        return next(outstanding(inventory), inventory, resolver);
+    }
+
+    /** Chooses among some of the outstanding changes. */
+    public static Optional<Change> next(List<Change> changes, Inventory inventory, Resolver resolver)
+            throws DeployException {
         if (changes.size() <= 1
                 || changes.get(0).kind() == Kind.START
                 || changes.get(0).kind() == Kind.SWITCH) {

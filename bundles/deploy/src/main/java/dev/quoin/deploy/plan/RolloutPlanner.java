@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  * @param leader the ID of the Raft leader
  * @param expected the IDs in {@link Deployment#members}
  */
-public record RolloutPlanner(Peer self, List<Peer> others, String leader, List<String> expected, Rollout rollout) {
+public record RolloutPlanner(
+        Peer self, List<Peer> others, String leader, List<String> expected, Rollout rollout, TurnWatch.Findings turns) {
+    public static final String NO_QUORUM = "waiting until the other members are a healthy quorum";
+
     /** What the member does next. */
     public sealed interface Action {}
 
@@ -37,6 +40,10 @@ public record RolloutPlanner(Peer self, List<Peer> others, String leader, List<S
                 return new Conclude(theirs.outcome(), theirs.failure());
             }
         }
+        // A member that hears no quorum is itself the one that is cut off.
+        if (!turns.failure().isEmpty() && hearsQuorum()) {
+            return new Conclude(Outcome.FAILED, turns.failure());
+        }
         if (!hasWork(self)) {
             return own.outcome() == Outcome.ROLLING && isComplete() ? new Conclude(Outcome.COMPLETE, "") : new Wait("");
         }
@@ -54,27 +61,55 @@ public record RolloutPlanner(Peer self, List<Peer> others, String leader, List<S
         return ownTurn || decided ? new Rollout(own.digest(), own.outcome(), ownTurn ? "" : rollout.turn()) : rollout;
     }
 
+    /** Returns whether the member's turn may include the steps that restart it. A return makes its other steps in any case. */
+    public boolean mayRestart() {
+        return !turns.returning() || self.progress().holdsClients() || self.learner() || othersAreHealthy();
+    }
+
     private boolean isComplete() {
         return others.stream().noneMatch(other -> hasWork(other) || isAwaited(other))
-                && voters().filter(Peer::isUp).count() >= quorum();
+                && (turns.returning() || turns.silent().isEmpty())
+                && hearsQuorum();
+    }
+
+    private boolean hearsQuorum() {
+        return voters().filter(Peer::isUp).count() >= quorum();
     }
 
     private String obstacle() {
         for (Peer other : others) {
-            boolean hasTurn = rollout.turn().equals(other.id());
-            if (hasTurn && hasWork(other)) {
+            if (rollout.turn().equals(other.id()) && hasWork(other)) {
                 return "waiting for " + other.name();
-            } else if ((hasTurn && other.contact() == Contact.SUSPECT) || (isAwaited(other) && !isUrgent(self))) {
+            } else if (waitsForAnswer(other)) {
                 return "waiting for " + other.name() + ", which does not answer";
+            } else if (other.progress().stuck() && turns.returning() && !isUrgent(self) && !othersAreHealthy()) {
+                return "waiting for a restart of " + other.name() + ", on which a plugin hangs";
             }
         }
-        Peer first = members().filter(this::hasWork).min(order()).orElseThrow();
+        Peer first = members()
+                .filter(member -> hasWork(member) && (member.equals(self) || canBegin(member)))
+                .min(order())
+                .orElseThrow();
         if (!first.equals(self)) {
             return "waiting for " + first.name();
         }
-        return isUrgent(self) || self.learner() || othersAreHealthy()
-                ? ""
-                : "waiting until the other members are a healthy quorum";
+        return turns.returning() || isUrgent(self) || self.learner() || othersAreHealthy() ? "" : NO_QUORUM;
+    }
+
+    /** A return waits only for a member that the same return has silenced, because it may do that to the next one too. */
+    private boolean waitsForAnswer(Peer other) {
+        boolean suspect = other.contact() == Contact.SUSPECT;
+        if (turns.returning()) {
+            return turns.silent().contains(other.id()) && !isUrgent(self) && (suspect || !othersAreHealthy());
+        }
+        return (turns.silent().contains(other.id()) && self.progress().outcome() == Outcome.ROLLING)
+                || (suspect && rollout.turn().equals(other.id()))
+                || (isAwaited(other) && !isUrgent(self));
+    }
+
+    /** A member of release 1.1.0 does not even return unless the others are a healthy quorum. */
+    private boolean canBegin(Peer member) {
+        return member.progress().makesTrials() || !turns.returning() || isUrgent(member) || othersAreHealthy();
     }
 
     /** A member that has begun comes first, and the leader last. */
@@ -90,7 +125,8 @@ public record RolloutPlanner(Peer self, List<Peer> others, String leader, List<S
     /** With one or two voters the others can never be a quorum, so it must do that all of them are up. */
     private boolean othersAreHealthy() {
         long up = others.stream()
-                .filter(other -> !other.learner() && other.isUp())
+                .filter(other ->
+                        !other.learner() && other.isUp() && !other.progress().stuck())
                 .count();
         return up >= Math.min(quorum(), voters().count() - 1);
     }
@@ -100,7 +136,10 @@ public record RolloutPlanner(Peer self, List<Peer> others, String leader, List<S
         Progress theirs = member.progress();
         boolean blocked = theirs.refused().equals(own.digest())
                 || (theirs.phase() == Phase.BLOCKED && theirs.digest().equals(own.digest()));
-        return member.follows() && !blocked && !member.hasReached(own.digest(), own.outcome());
+        return member.follows()
+                && !blocked
+                && !turns.deaf().contains(member.id())
+                && !member.hasReached(own.digest(), own.outcome());
     }
 
     private boolean isAwaited(Peer member) {

@@ -69,7 +69,11 @@ public record CommandRequests(
                 known.failure(),
                 documents.keyProblem(cluster.view()),
                 members,
-                inspections);
+                inspections,
+                documents.isVerified(known.signed()) ? ClusterReport.Verified.YES : ClusterReport.Verified.NO,
+                cluster.peers().membership().members().stream()
+                        .flatMap(member -> member.getClientURLsList().stream())
+                        .toList());
     }
 
     DeployMethods.MissingJars offer(SignedDeployment signed) throws DeployException, IOException {

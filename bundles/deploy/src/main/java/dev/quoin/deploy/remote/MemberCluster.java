@@ -100,8 +100,17 @@ public record MemberCluster(Services services, PeerClient peers, JarStore jars, 
 
     @Override
     public boolean replace(View view, Rollout rollout) throws IOException {
+        return writeIfAble(view, Rollout.KEY, view.rolloutRevision(), rollout);
+    }
+
+    @Override
+    public void restore(View view, SignedDeployment signed) throws IOException {
+        writeIfAble(view, Deployment.KEY, view.documentRevision(), signed);
+    }
+
+    private boolean writeIfAble(View view, String key, long revision, Record value) throws IOException {
         try {
-            return view.learner() || write(Rollout.KEY, view.rolloutRevision(), rollout);
+            return view.learner() || write(key, revision, value);
         } catch (IOException e) {
             if (!isOutOfSpace(e)) {
                 throw e;

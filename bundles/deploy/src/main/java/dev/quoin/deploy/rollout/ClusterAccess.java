@@ -3,6 +3,7 @@ package dev.quoin.deploy.rollout;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.plan.Rollout;
 import java.io.IOException;
 import java.util.List;
@@ -40,6 +41,9 @@ public interface ClusterAccess {
      * cannot write. The result is then true, and only the order of the members keeps them from changing together.
      */
     boolean replace(View view, Rollout rollout) throws IOException;
+
+    /** Writes {@link Deployment#KEY}, unless it has changed since the view or this member cannot write. */
+    void restore(View view, SignedDeployment signed) throws IOException;
 
     /** Fetches from other members those of the jars that this one lacks, and throws if some are nowhere to be had. */
     void fetch(List<Artifact> jars, Consumer<String> progress) throws DeployException, IOException;

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
 public final class Documents {
     private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
 
+    /** The time that other members get to accept a value of the key that this one does not. */
+    private static final long RESTORE_MILLIS = 2_000;
+
     /** A verified document with its outcome. */
     public record Known(SignedDeployment signed, Outcome outcome, String failure) {}
 
@@ -35,6 +38,13 @@ public final class Documents {
     /** The value that the key has when it holds the current document. */
     private volatile String stored;
 
+    /** Why the member's own copy is not to be trusted, or the empty string. The member then keeps what it runs, and changes nothing. */
+    private volatile String unverified = "";
+
+    /** The revision of the key when it was last seen to be wrong, and the time since which it has had that revision. */
+    private long wrongRevision = -1;
+
+    private long wrongSince;
     private volatile String refused = "";
     private volatile String obstacle = "";
     /** The document of the cluster from whose snapshot this one was restored under another name. It is never run. */
@@ -48,6 +58,71 @@ public final class Documents {
         current = signed.read();
         digest = signed.digest();
         stored = current.serial() == 0 ? "" : Json.write(signed);
+        try {
+            verifyOwnCopy();
+        } catch (IOException e) {
+            throw new DeployException("cannot correct the member's copy of the deployment: " + e, e);
+        }
+    }
+
+    private void verifyOwnCopy() throws IOException {
+        LocalState state = store.get();
+        try {
+            if (current.serial() > 0) {
+                trust.verify(state.signed());
+                LocalState corrected = state.verified(state.signed(), current);
+                if (!corrected.equals(state)) {
+                    store.save(corrected);
+                }
+            }
+            unverified = "";
+        } catch (DeployException e) {
+            unverified = "the member's copy of deployment " + current.serial()
+                    + " was edited, or its key was withdrawn (" + e.reason() + "); apply the current file again";
+        }
+    }
+
+    /** Returns why the member does not follow its own copy of the document, or the empty string. */
+    public String unverified() {
+        return unverified;
+    }
+
+    /** Returns whether the signature of a document from {@link #latest} has been verified. */
+    public boolean isVerified(SignedDeployment signed) {
+        return unverified.isEmpty() || !signed.digest().equals(digest);
+    }
+
+    /** Returns whether the key lacks the member's verified document, and no other member has a newer one. */
+    boolean needsRestoring(View view, List<Peer> others, long millis) {
+        if (isStored(view)
+                || !unverified.isEmpty()
+                || !current.cluster().equals(view.cluster())
+                || others.stream().anyMatch(peer -> peer.progress().serial() > current.serial())) {
+            wrongRevision = -1;
+            return false;
+        } else if (wrongRevision != view.documentRevision()) {
+            wrongSince = millis;
+            wrongRevision = view.documentRevision();
+        }
+        return view.document().isEmpty() || millis - wrongSince >= RESTORE_MILLIS;
+    }
+
+    /** Returns whether the cluster has a newer document than a member that is changing, or knows that its rollout has failed. */
+    boolean hasOvertaken(Progress own) throws DeployException, IOException {
+        if (own.outcome() == Outcome.FAILED) {
+            return false;
+        } else if (!latest(cluster.view()).signed().digest().equals(own.digest())) {
+            return true;
+        }
+        List<Peer> others = own.outcome() == Outcome.ROLLING ? cluster.others(current.members()) : List.of();
+        return others.stream()
+                .map(Peer::progress)
+                .anyMatch(theirs -> theirs.digest().equals(own.digest()) && theirs.outcome() == Outcome.FAILED);
+    }
+
+    /** Returns whether the key is about to be restored. */
+    boolean awaitsRestoring() {
+        return wrongRevision >= 0;
     }
 
     String digest() {
@@ -105,7 +180,10 @@ public final class Documents {
 
     /** Accepts a newer document if there is one, and returns whether it did. */
     boolean update(View view, List<Peer> others) throws IOException {
-        String before = digest;
+        String before = stored;
+        if (!unverified.isEmpty()) {
+            verifyOwnCopy();
+        }
         String unacceptable = "";
         String reason = "";
         for (Peer peer : others) {
@@ -131,7 +209,7 @@ public final class Documents {
         }
         refused = unacceptable;
         obstacle = reason.isEmpty() ? restoreAdvice(others) : reason;
-        return !digest.equals(before);
+        return !stored.equals(before);
     }
 
     /**
@@ -199,8 +277,12 @@ public final class Documents {
     }
 
     private void accept(SignedDeployment signed, View view, Outcome outcome) throws DeployException, IOException {
-        Deployment next = trust.admitToRun(signed, view.cluster(), current.serial());
-        adopt(next, store.get().accepting(signed, outcome));
+        Deployment next = trust.admitToRun(signed, view.cluster(), current.serial() - (unverified.isEmpty() ? 0 : 1));
+        adopt(
+                next,
+                next.serial() == current.serial()
+                        ? store.get().verified(signed, next)
+                        : store.get().accepting(signed, outcome));
     }
 
     private void adopt(Deployment next, LocalState state) throws IOException {
@@ -208,6 +290,7 @@ public final class Documents {
         stored = Json.write(state.signed());
         digest = state.signed().digest();
         current = next;
+        unverified = "";
         LOG.info("accepted deployment {}", next.serial());
     }
 }

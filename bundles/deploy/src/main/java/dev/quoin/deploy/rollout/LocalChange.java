@@ -5,32 +5,80 @@ import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.ChangePlanner;
 import dev.quoin.deploy.plan.Inventory;
 import dev.quoin.deploy.rollout.LocalState.Intent;
 import dev.quoin.deploy.rollout.LocalState.Undo;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Takes one member to the goal of a deployment, a step at a time. A step may restart this very bundle or end the process, so all
  * that the next step needs is in the {@link StateStore}.
- *
- * @param holdClients gets true before a bundle is taken away that the member will need again, and false when all are in place
  */
-record LocalChange(
-        Deployment deployment,
-        StateStore store,
-        Installation installation,
-        Consumer<String> progress,
-        Consumer<Boolean> holdClients) {
+final class LocalChange {
     static final String CONFIGURE = "write the configurations";
+    private static final String TRIAL = "trial";
+
     private static final int ATTEMPTS_MAX = 3;
+
+    /** Tells how a step has ended. */
+    enum Result {
+        CONTINUES,
+        /** Each step that is left would restart the member, and cost the cluster its quorum. */
+        HELD_BACK,
+        DONE
+    }
+
+    private final Deployment deployment;
+    private final StateStore store;
+    private final Installation installation;
+    private final Consumer<String> progress;
+    private final Consumer<Boolean> holdClients;
+    private boolean mayRestart;
+    /** Whether the plugins have passed their trial, and no bundle has changed since. */
+    private boolean tried;
+
+    private long requests = -1;
+    private volatile boolean abandoned;
+
+    /** @param holdClients gets true before a bundle is taken away that the member will need again, and false when all are in place */
+    LocalChange(
+            Deployment deployment,
+            StateStore store,
+            Installation installation,
+            Consumer<String> progress,
+            Consumer<Boolean> holdClients) {
+        this.deployment = deployment;
+        this.store = store;
+        this.installation = installation;
+        this.progress = progress;
+        this.holdClients = holdClients;
+    }
+
+    /** Ends the running step early, because its goal is no longer wanted. Any thread may call it. */
+    void abandon() {
+        abandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return abandoned;
+    }
+
+    /** Returns the number of requests that the new code has seen, or -1 if it has had no trial. */
+    long requests() {
+        return requests;
+    }
 
     /** Returns what the member must install. After a failure that is what it really ran before, if it knows. */
     Content target() {
@@ -41,7 +89,9 @@ record LocalChange(
     }
 
     /** Records the intent to change, or continues one that was interrupted. */
-    void begin() throws DeployException, IOException {
+    void begin(ClusterAccess.View self, boolean restartAllowed) throws DeployException, IOException {
+        mayRestart = restartAllowed;
+        installation.limit(Duration.ofMillis(deployment.trial().stepMillis()), this::isAbandoned);
         LocalState state = store.get();
         Intent earlier = state.intent();
         Content target = target();
@@ -53,8 +103,38 @@ record LocalChange(
                 && state.running().equals(deployment.previous());
         Undo undo = atPrevious ? new Undo(deployment.serial(), snapshot(managed)) : state.undo();
         List<String> broken = earlier.open() ? earlier.broken() : installation.broken();
-        store.save(
-                state.intending(new Intent(true, target, managed, broken, earlier.step(), earlier.attempts()), undo));
+        boolean returning = deployment.isReturn(state.outcome());
+        boolean judges = !returning
+                && state.outcome() == Outcome.ROLLING
+                && deployment.members().contains(self.id());
+        Content before = undo.serial() == deployment.serial() ? undo.content() : state.running();
+        // A return must not depend on the code that it removes, which may end the process when it is stopped.
+        LocalState.Turn turn = new LocalState.Turn(
+                deployment.serial(),
+                installation.process(),
+                judges ? self.name() : "",
+                returning ? target : before,
+                affected(target, managed, earlier.turn().affected()));
+        store.save(state.intending(
+                new Intent(true, target, managed, broken, earlier.step(), earlier.attempts(), turn), undo));
+        installation.hold(turn.affected());
+    }
+
+    private List<String> affected(Content target, List<String> managed, List<String> earlier) throws DeployException {
+        Set<String> changed = new TreeSet<>(earlier);
+        new ChangePlanner(target, managed)
+                .outstanding(installation.inventory())
+                .forEach(change -> changed.addAll(change.bundles()));
+        Map<String, Set<String>> readers = installation.readers();
+        installation.unconfigured(target).forEach(pid -> changed.addAll(readersOf(pid, readers)));
+        return List.copyOf(installation.withDependents(changed));
+    }
+
+    private static List<String> readersOf(String pid, Map<String, Set<String>> readers) {
+        return readers.entrySet().stream()
+                .filter(bundle -> bundle.getValue().contains(pid.split("~", 2)[0]))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private Content snapshot(List<String> managed) throws DeployException {
@@ -71,35 +151,138 @@ record LocalChange(
         return store.get().running().withBundles(bundles).withEngine(inventory.engine());
     }
 
-    /** Makes the next step, and returns whether the member has reached its goal. */
-    boolean step() throws DeployException, IOException {
+    /** Makes the next step. */
+    Result step() throws DeployException, IOException {
         Intent intent = store.get().intent();
         Content target = intent.target();
-        if (!installation.unconfigured(target).isEmpty()) {
-            announce(CONFIGURE);
-            installation.configure(target);
-            return false;
-        }
         Inventory inventory = installation.inventory();
-        Optional<Change> next = new ChangePlanner(target, intent.managed()).next(inventory, installation);
-        if (next.isPresent()) {
-            make(next.orElseThrow(), inventory);
-            return false;
+        installation.setFallback(intent.turn().fallback(), intent.managed(), "");
+        List<Change> outstanding = new ChangePlanner(target, intent.managed()).outstanding(inventory);
+        List<String> replaced =
+                outstanding.stream().filter(Change::replaces).map(Change::name).toList();
+        List<String> unconfigured = installation.unconfigured(target);
+        Map<String, Set<String>> readers = installation.readers();
+        List<String> due = new ArrayList<>();
+        for (String pid : unconfigured) {
+            // An old version never gets its successor's configuration, and a configuration outlasts its bundle.
+            List<String> bundles = readersOf(pid, readers);
+            if (Collections.disjoint(bundles, replaced)
+                    && (outstanding.isEmpty() || target.configurations().containsKey(pid))
+                    && isAllowed(bundles)) {
+                due.add(pid);
+            }
         }
-        announce("check the components and filters");
-        installation.pruneConfigurations(target);
-        installation.verify(
-                target,
-                intent.broken().stream()
-                        .filter(name -> hasFailed() || !target.bundleNames().contains(name))
-                        .toList());
-        LocalState state = store.get();
-        store.save(state.reaching(deployment.goal(state.outcome()), hasFailed() ? 0 : deployment.serial()));
+        if (!due.isEmpty()) {
+            announce(CONFIGURE);
+            tried = false;
+            installation.configure(target, due);
+            return Result.CONTINUES;
+        }
+        List<Change> allowed = new ArrayList<>();
+        for (Change change : outstanding) {
+            if (isAllowed(change.bundles())) {
+                allowed.add(change);
+            }
+        }
+        Change next = ChangePlanner.next(allowed, inventory, installation).orElse(null);
+        if (next == null) {
+            return outstanding.isEmpty() && unconfigured.isEmpty() ? finish(intent) : Result.HELD_BACK;
+        } else if (next.kind() == Change.Kind.SWITCH) {
+            switchEngine(next, intent);
+        } else {
+            List<String> pids = unconfigured.stream()
+                    .filter(pid -> next.replaces() && readersOf(pid, readers).contains(next.name()))
+                    .toList();
+            make(
+                    next,
+                    new Installation.Swap(
+                            pids,
+                            hasFailed() ? deployment.content() : store.get().running(),
+                            target),
+                    inventory);
+        }
+        return Result.CONTINUES;
+    }
+
+    private boolean isAllowed(List<String> bundles) throws DeployException {
+        for (String bundle : bundles) {
+            if (!mayRestart && installation.restartsMember(bundle)) {
+                return false;
+            }
+        }
         return true;
     }
 
-    private void make(Change change, Inventory inventory) throws DeployException, IOException {
+    private Result finish(Intent intent) throws DeployException, IOException {
+        Content target = intent.target();
+        List<String> excused = intent.broken().stream()
+                .filter(name -> hasFailed() || !target.bundleNames().contains(name))
+                .toList();
+        announce("check the components and filters");
+        installation.verify(target, excused);
+        if (judges()) {
+            tryPlugins(deployment.trial().samples());
+            installation.verify(target, excused);
+        }
+        // In this order, a crash in between leaves a change that is still open.
+        installation.setFallback(Content.EMPTY, List.of(), "");
+        LocalState state = store.get();
+        store.save(state.reaching(deployment.goal(state.outcome()), hasFailed() ? 0 : deployment.serial()));
+        return Result.DONE;
+    }
+
+    /** Checks the samples before any client's request reaches a changed filter, and then watches those requests. */
+    private void tryPlugins(List<Sample> samples) throws DeployException, IOException {
+        announce(TRIAL);
+        installation.check(samples);
+        List<String> affected = store.get().intent().turn().affected();
+        if (!tried && !affected.isEmpty() && !trialTime().isZero()) {
+            count(installation.watch(
+                    affected, trialTime(), this::release, detail -> progress.accept(TRIAL + ": " + detail)));
+        }
+        tried = true;
+    }
+
+    /** Copying the store can take minutes, so the plugins are tried first, and requests do not wait for the copy. */
+    private void switchEngine(Change change, Intent intent) throws DeployException, IOException {
+        if (judges()) {
+            // A filter that is still to be uninstalled may refuse the other samples.
+            tryPlugins(deployment.trial().samples().stream()
+                    .filter(Sample::refused)
+                    .toList());
+        }
         announce(change.describe());
+        installation.setFallback(intent.turn().fallback(), intent.managed(), change.name());
+        release();
+        long calls = installation.switchEngine(
+                change.name(), trialTime(), detail -> progress.accept(change.describe() + ": " + detail));
+        if (!trialTime().isZero()) {
+            count(calls);
+        }
+    }
+
+    private void release() {
+        installation.hold(List.of());
+        if (store.get().joined() && store.get().outcome() != Outcome.COMPLETE) {
+            holdClients.accept(false);
+        }
+    }
+
+    private void count(long more) {
+        requests = Math.max(0, requests) + more;
+    }
+
+    private boolean judges() {
+        return !store.get().intent().turn().judge().isEmpty();
+    }
+
+    private Duration trialTime() {
+        return Duration.ofMillis(judges() ? deployment.trial().millis() : 0);
+    }
+
+    private void make(Change change, Installation.Swap swap, Inventory inventory) throws DeployException, IOException {
+        announce(change.describe());
+        tried = false;
         Intent intent = store.get().intent();
         if (change.kind() == Change.Kind.UNINSTALL
                 && !new ChangePlanner(intent.target(), List.of())
@@ -107,30 +290,37 @@ record LocalChange(
                         .isEmpty()) {
             // The bundle goes before its successor is in place.
             holdClients.accept(true);
-        } else if (change.kind() == Change.Kind.SWITCH
-                && store.get().joined()
-                && store.get().outcome() != Outcome.COMPLETE) {
-            // Copying the store can take minutes, for which a member that was restarted midway need not hold its
-            // clients.
-            holdClients.accept(false);
         }
         try {
             installation.apply(
-                    change, intent.attempts() > 1, detail -> progress.accept(change.describe() + ": " + detail));
+                    change, swap, intent.attempts() > 1, detail -> progress.accept(change.describe() + ": " + detail));
         } catch (DeployException e) {
-            Change stop = Change.of(Change.Kind.STOP, change.name());
-            boolean returning = hasFailed() || deployment.purpose() == Deployment.Purpose.ROLLBACK;
-            if (!returning
+            if (!deployment.isReturn(store.get().outcome())
                     || change.kind() != Change.Kind.UPDATE
                     || !inventory.isAdded(change.name())
-                    || inventory.after(stop).equals(inventory)) {
+                    || !isRunning(change.name(), inventory)) {
                 throw e;
             }
-            // An earlier version may have fewer components, which an update accepts only while the bundle is stopped.
-            holdClients.accept(true);
-            announce(stop.describe());
-            installation.apply(stop, false, detail -> {});
+            stop(change.name());
         }
+    }
+
+    /** An update accepts a version with fewer components, or a predecessor whose stop fails, only while the bundle is stopped. */
+    private void stop(String bundle) throws DeployException, IOException {
+        Change stop = Change.of(Change.Kind.STOP, bundle);
+        holdClients.accept(true);
+        announce(stop.describe());
+        try {
+            installation.apply(stop, Installation.Swap.NONE, false, detail -> {});
+        } catch (DeployException e) {
+            if (isRunning(bundle, installation.inventory())) {
+                throw e;
+            }
+        }
+    }
+
+    private static boolean isRunning(String bundle, Inventory inventory) {
+        return !inventory.after(Change.of(Change.Kind.STOP, bundle)).equals(inventory);
     }
 
     private void announce(String step) throws DeployException, IOException {

@@ -1,9 +1,11 @@
 package dev.quoin.deploy.rollout;
 
 import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.SignedDeployment;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What a member keeps on its disk about deployments.
@@ -33,12 +35,36 @@ public record LocalState(
      * @param attempts how often {@code step} has been started
      */
     public record Intent(
-            boolean open, Content target, List<String> managed, List<String> broken, String step, int attempts) {
-        static final Intent NONE = new Intent(false, Content.EMPTY, List.of(), List.of(), "", 0);
+            boolean open,
+            Content target,
+            List<String> managed,
+            List<String> broken,
+            String step,
+            int attempts,
+            Turn turn) {
+        static final Intent NONE = new Intent(false, Content.EMPTY, List.of(), List.of(), "", 0, Turn.NONE);
+
+        /** Supplies what the files of release 1.1.0 lack. */
+        public Intent {
+            turn = Objects.requireNonNullElse(turn, Turn.NONE);
+        }
 
         Intent at(String next) {
-            return new Intent(open, target, managed, broken, next, next.equals(step) ? attempts + 1 : 1);
+            return new Intent(open, target, managed, broken, next, next.equals(step) ? attempts + 1 : 1, turn);
         }
+    }
+
+    /**
+     * What a member needs to know if its process ends during a change.
+     *
+     * @param serial the deployment for which the change began
+     * @param process identifies the run of the process; it is empty in a change that release 1.1.0 began
+     * @param judge the member's name if its trial decides over the rollout, else the empty string
+     * @param fallback what the member then starts with
+     * @param affected the bundles whose code or configuration changes, and those that depend on them
+     */
+    public record Turn(long serial, String process, String judge, Content fallback, List<String> affected) {
+        static final Turn NONE = new Turn(0, "", "", Content.EMPTY, List.of());
     }
 
     /** What the member really ran before the deployment {@code serial}, including its engine and jars that were installed locally. */
@@ -51,6 +77,36 @@ public record LocalState(
         return intent.open() ? intent.managed() : running.bundleNames();
     }
 
+    /** During a change, a new filter is not required yet, and one that is being removed no longer is. */
+    List<String> requiredFilters() {
+        return running.requiredFilters().stream()
+                .filter(name ->
+                        !intent.open() || intent.target().requiredFilters().contains(name))
+                .toList();
+    }
+
+    /** While a rollout is not complete, a member that has served before may do so with either content, on any engine. */
+    boolean mayServe(Deployment deployment, boolean complete) {
+        boolean either = runsPluginsOf(deployment.content()) || runsPluginsOf(deployment.previous());
+        return !intent.open() && (running.equals(deployment.goal(outcome)) || (either && joined && !complete));
+    }
+
+    private boolean runsPluginsOf(Content content) {
+        return content.equals(running.withEngine(content.engine()));
+    }
+
+    /** Returns whether the member has done what the deployment's outcome demands. */
+    boolean hasReached(Deployment deployment) {
+        boolean isApplied = applied == deployment.serial();
+        return outcome == Outcome.FAILED ? !isApplied && running.equals(deployment.previous()) : isApplied;
+    }
+
+    /** An open change that is left from an earlier deployment gives a member no precedence in the rollout of new code. */
+    boolean isChangingTo(Deployment deployment) {
+        long begunFor = intent.turn().serial();
+        return begunFor == 0 || begunFor == deployment.serial() || deployment.isReturn(outcome);
+    }
+
     LocalState accepting(SignedDeployment next, Outcome known) {
         return new LocalState(next, known, "", joined, running, applied, intent.at(""), undo);
     }
@@ -58,6 +114,19 @@ public record LocalState(
     /** Accepts the document of another cluster than the last one's, and forgets the earlier cluster's serial numbers. */
     LocalState movingTo(SignedDeployment next) {
         return new LocalState(next, Outcome.ROLLING, "", false, running, 0, intent.at(""), Undo.NONE);
+    }
+
+    /** Takes a verified copy of the last document, which also tells what the member must be running if it has applied it. */
+    LocalState verified(SignedDeployment copy, Deployment deployment) {
+        return new LocalState(
+                copy,
+                outcome,
+                failure,
+                joined,
+                applied == deployment.serial() ? deployment.content() : running,
+                applied,
+                intent,
+                undo);
     }
 
     LocalState concluding(Outcome next, String reason) {

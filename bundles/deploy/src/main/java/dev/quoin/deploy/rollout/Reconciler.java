@@ -1,21 +1,18 @@
 package dev.quoin.deploy.rollout;
 
-import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.Progress.Phase;
-import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.plan.Rollout;
 import dev.quoin.deploy.plan.RolloutPlanner;
+import dev.quoin.deploy.plan.TurnWatch;
 import dev.quoin.deploy.rollout.ClusterAccess.View;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
     private static final long IDLE_POLL_MILLIS = 10_000;
-    private static final long RETRY_MILLIS_MIN = 2_000;
-    private static final long RETRY_MILLIS_MAX = 300_000;
 
     private final StateStore store;
     private final ClusterAccess cluster;
@@ -35,18 +30,23 @@ public final class Reconciler {
     private final Documents documents;
     private final LongSupplier millis;
     private final boolean optional;
+    private final TurnWatch turns = new TurnWatch();
 
     private volatile Progress progress = Progress.NONE;
     /** The change in progress, while this member has the turn. */
-    private @Nullable LocalChange change;
+    private volatile @Nullable LocalChange change;
 
     private @Nullable View lastView;
     private boolean serves;
     private String activity = "";
     private String configurationProblem = "";
-    private String problem = "";
-    private long retryAt;
-    private long retryDelay = RETRY_MILLIS_MIN;
+    private Setback setback = new Setback();
+    /** Describes the end of the last process during a change, until that has been dealt with. */
+    private String death = "";
+
+    private boolean stuckInReturn;
+    private long requests = -1;
+    private long lastActive;
     private long nextPoll;
 
     /**
@@ -69,6 +69,7 @@ public final class Reconciler {
         this.millis = millis;
         this.optional = optional;
         nextPoll = millis.getAsLong();
+        lastActive = nextPoll;
     }
 
     public Progress progress() {
@@ -77,15 +78,14 @@ public final class Reconciler {
 
     /** Restores the configurations from the member's own copy. The launcher has restored the bundles. */
     public void start() {
-        LocalState state = store.get();
-        LocalState.Intent intent = state.intent();
-        Map<String, Map<String, Setting>> all = new TreeMap<>(state.running().configurations());
-        // If writing the new configurations ended the process, that must count as an attempt before it is repeated.
-        if (!intent.step().isEmpty() && !intent.step().equals(LocalChange.CONFIGURE)) {
-            all.putAll(intent.target().configurations());
-        }
+        Restart restart = new Restart(store.get(), installation.process());
+        death = restart.followsDeath() ? restart.death() : "";
+        restoreConfigurations();
+    }
+
+    private void restoreConfigurations() {
         try {
-            installation.configure(new Content(List.of(), all, List.of(), ""));
+            new Restart(store.get(), installation.process()).configure(installation);
             configurationProblem = "";
         } catch (DeployException e) {
             configurationProblem = e.reason();
@@ -95,26 +95,56 @@ public final class Reconciler {
 
     /** Makes one step, and returns whether the next one should follow at once. */
     public boolean tick() throws IOException {
+        LocalChange running = change;
         try {
-            LocalChange running = change;
             if (running == null) {
                 return plan();
-            } else if (running.step()) {
-                LOG.info(
-                        store.get().outcome() == Outcome.FAILED
-                                ? "returned from deployment {}"
-                                : "this member runs deployment {}",
-                        documents.current().serial());
+            }
+            if (running.isAbandoned()) {
                 change = null;
-                configurationProblem = "";
-                reset();
+            } else {
+                step(running);
             }
             return true;
         } catch (DeployException e) {
-            fail(e.reason());
+            if (running != null && running.isAbandoned()) {
+                change = null;
+            } else {
+                fail(e.reason());
+            }
             return true;
         } finally {
+            lastActive = running == null ? lastActive : millis.getAsLong();
             publish();
+        }
+    }
+
+    private void step(LocalChange running) throws DeployException, IOException {
+        LocalChange.Result result = running.step();
+        if (result == LocalChange.Result.DONE) {
+            LOG.info(
+                    store.get().outcome() == Outcome.FAILED
+                            ? "returned from deployment {}"
+                            : "this member runs deployment {}",
+                    documents.current().serial());
+            change = null;
+            requests = running.requests();
+            configurationProblem = "";
+            reset();
+            installation.hold(List.of());
+        } else if (result == LocalChange.Result.HELD_BACK) {
+            serves = true;
+            block(
+                    Setback.Cause.QUORUM,
+                    "the rest of the change restarts the member, so it is " + RolloutPlanner.NO_QUORUM);
+        }
+    }
+
+    /** Ends the change in progress if a rollback or a failure has overtaken it. A second thread calls this, since steps block. */
+    public void reviewChange() throws DeployException, IOException {
+        LocalChange running = change;
+        if (running != null && documents.hasOvertaken(progress)) {
+            running.abandon();
         }
     }
 
@@ -125,9 +155,16 @@ public final class Reconciler {
 
     private boolean plan() throws DeployException, IOException {
         if (!configurationProblem.isEmpty()) {
-            start();
+            restoreConfigurations();
         }
+        if (!death.isEmpty()) {
+            recover();
+        }
+        // This is shown for as long as the member cannot read the keys.
+        activity = lastView == null ? "the member is starting" : activity;
         View view = cluster.view();
+        lastActive = millis.getAsLong();
+        setback.expire(lastActive);
         if (!serves
                 && isSettled()
                 && store.get().joined()
@@ -147,39 +184,67 @@ public final class Reconciler {
         if (!heard && !store.get().joined()) {
             activity = "waiting for an answer from another member";
             return false;
-        } else if (documents.update(view, others)) {
+        }
+        long serial = documents.current().serial();
+        if (documents.update(view, others)) {
             reset();
+            requests = -1;
+            if (documents.current().serial() == serial) {
+                // A verified copy has replaced one that was edited.
+                restoreConfigurations();
+            }
         }
         publish();
-        Peer self = new Peer(view.id(), view.name(), view.learner(), Peer.Contact.FOLLOWS, progress);
-        RolloutPlanner planner = new RolloutPlanner(
-                self, others, view.leader(), documents.current().members(), view.rollout());
-        RolloutPlanner.Action action = planner.next();
-        if (action instanceof RolloutPlanner.Conclude end) {
+        if (planner(view, others).next() instanceof RolloutPlanner.Conclude end) {
             conclude(end.outcome(), end.failure());
             return true;
         }
+        // A member that holds its clients may change out of turn, so it first admits them if it can.
         admitClients(view);
+        RolloutPlanner planner = planner(view, others);
+        RolloutPlanner.Action action = planner.next();
         if (action instanceof RolloutPlanner.TakeTurn turn) {
-            return takeTurn(view, turn.rollout());
+            return takeTurn(view, turn.rollout(), planner.mayRestart());
         }
-        activity = ((RolloutPlanner.Wait) action).reason();
-        Rollout left = planner.whileWaiting();
-        boolean mayWrite = documents.isStored(view) || view.rollout().turn().equals(view.id());
-        if (!mayWrite || left.equals(view.rollout()) || cluster.replace(view, left)) {
-            nextPoll = millis.getAsLong() + IDLE_POLL_MILLIS;
-        }
+        activity = action instanceof RolloutPlanner.Wait wait ? wait.reason() : "";
+        boolean idle = new KeyUpkeep(store, cluster, documents).run(view, planner, millis.getAsLong());
+        nextPoll = millis.getAsLong() + (idle ? IDLE_POLL_MILLIS : 0);
         return false;
     }
 
-    private boolean takeTurn(View view, Rollout turn) throws DeployException, IOException {
+    private RolloutPlanner planner(View view, List<Peer> others) {
+        Peer self = new Peer(view.id(), view.name(), view.learner(), Peer.Contact.FOLLOWS, progress);
+        Deployment deployment = documents.current();
+        TurnWatch.Findings findings = turns.observe(self, others, view.rollout(), deployment, millis.getAsLong());
+        return new RolloutPlanner(self, others, view.leader(), deployment.members(), view.rollout(), findings);
+    }
+
+    /** Draws the consequence of the last process's end during a change. A return just goes on. */
+    private void recover() throws IOException {
+        LocalState state = store.get();
+        LocalState.Turn turn = state.intent().turn();
+        if (turn.serial() == documents.current().serial()
+                && !documents.current().isReturn(state.outcome())) {
+            if (state.outcome() == Outcome.ROLLING && !turn.judge().isEmpty()) {
+                conclude(Outcome.FAILED, turn.judge() + ": " + death);
+            } else if (!state.intent().step().isEmpty()) {
+                block(Setback.Cause.DEATH, death);
+            }
+        }
+        death = "";
+    }
+
+    private boolean takeTurn(View view, Rollout turn, boolean mayRestart) throws DeployException, IOException {
+        if (!documents.unverified().isEmpty()) {
+            throw new DeployException(documents.unverified());
+        }
         LocalChange next = newChange();
         cluster.fetch(installation.inventory().applicable(next.target()), this::report);
         if (!cluster.replace(view, turn)) {
             return false;
         }
         activity = "";
-        next.begin();
+        next.begin(view, mayRestart);
         change = next;
         return true;
     }
@@ -191,7 +256,6 @@ public final class Reconciler {
         });
     }
 
-    /** While a rollout is not complete, a member that has served before may do so with either content. */
     private void admitClients(View view) throws IOException {
         LocalState state = store.get();
         Deployment deployment = documents.current();
@@ -199,11 +263,7 @@ public final class Reconciler {
         boolean complete = state.outcome() == Outcome.COMPLETE
                 || (view.rollout().outcome() == Outcome.COMPLETE
                         && view.rollout().digest().equals(progress.digest()));
-        boolean either =
-                state.running().equals(deployment.content()) || state.running().equals(deployment.previous());
-        boolean current =
-                state.running().equals(deployment.goal(state.outcome())) || (either && state.joined() && !complete);
-        if (current && !state.intent().open() && documents.obstacle().isEmpty()) {
+        if (state.mayServe(deployment, complete) && documents.obstacle().isEmpty()) {
             if (!state.joined()) {
                 store.save(state.joining());
             }
@@ -213,6 +273,7 @@ public final class Reconciler {
     }
 
     private void conclude(Outcome outcome, String failure) throws IOException {
+        boolean heldBack = setback.awaitsQuorum();
         store.save(store.get().concluding(outcome, failure).at(""));
         reset();
         if (outcome == Outcome.FAILED) {
@@ -224,7 +285,8 @@ public final class Reconciler {
             LOG.info(
                     "the rollout of deployment {} is complete",
                     documents.current().serial());
-            serves &= store.get().running().equals(documents.current().content());
+            serves &=
+                    heldBack || store.get().running().equals(documents.current().content());
         }
     }
 
@@ -232,36 +294,44 @@ public final class Reconciler {
         boolean hadTurn = change != null;
         change = null;
         View view = Objects.requireNonNull(lastView);
+        Deployment deployment = documents.current();
+        // A plugin that hangs must not fail the return from it.
+        boolean stuck = deployment.isReturn(store.get().outcome())
+                && !installation.stuck().isEmpty();
+        stuckInReturn |= stuck && hadTurn;
         // A member that came later may only not have heard yet that the rollout is complete.
-        if (store.get().outcome() == Outcome.ROLLING
-                && documents.current().members().contains(view.id())) {
+        if (store.get().outcome() == Outcome.ROLLING && deployment.members().contains(view.id()) && !stuck) {
             conclude(Outcome.FAILED, view.name() + ": " + reason);
+            publish();
             if (hadTurn) {
                 // The failure may have stopped the member, so the return cannot depend on reading the keys.
-                returnAtOnce();
+                returnAtOnce(view);
             }
-            return;
+        } else {
+            block(hadTurn ? Setback.Cause.CHANGE : Setback.Cause.PREPARATION, reason);
         }
-        if (!reason.equals(problem)) {
+    }
+
+    private void block(Setback.Cause cause, String reason) throws IOException {
+        if (!reason.equals(setback.reason())) {
             LOG.error(
                     "this member cannot follow deployment {}, and will try again: {}",
                     documents.current().serial(),
                     reason);
         }
-        problem = reason;
-        retryAt = millis.getAsLong() + retryDelay;
-        // Asking for a jar again is cheap, whereas a change may restart the member.
-        retryDelay = Math.min(2 * retryDelay, hadTurn ? RETRY_MILLIS_MAX : IDLE_POLL_MILLIS);
-        if (hadTurn) {
+        change = null;
+        setback.record(cause, reason, millis.getAsLong());
+        installation.hold(List.of());
+        if (!store.get().intent().step().isEmpty()) {
             store.save(store.get().at(""));
         }
     }
 
-    private void returnAtOnce() throws IOException {
+    private void returnAtOnce(View view) throws IOException {
         try {
             LocalChange back = newChange();
             cluster.fetch(installation.inventory().applicable(back.target()), this::report);
-            back.begin();
+            back.begin(view, true);
             change = back;
         } catch (DeployException e) {
             fail(e.reason());
@@ -270,23 +340,25 @@ public final class Reconciler {
 
     private void reset() {
         activity = "";
-        problem = "";
-        retryDelay = RETRY_MILLIS_MIN;
+        setback = new Setback();
         nextPoll = millis.getAsLong();
     }
 
     private Phase phase() {
         LocalState state = store.get();
         Deployment deployment = documents.current();
-        if (!problem.isEmpty() && millis.getAsLong() < retryAt) {
+        if (setback.blocks()) {
             return Phase.BLOCKED;
         } else if (state.intent().open()) {
-            return Phase.CHANGING;
+            // The others must not wait for a member that cannot go on, because it does not serve or a plugin hangs.
+            boolean late =
+                    millis.getAsLong() - lastActive > 2 * deployment.trial().stepMillis();
+            if (change == null && (late || !installation.stuck().isEmpty())) {
+                return Phase.BLOCKED;
+            }
+            return state.isChangingTo(deployment) ? Phase.CHANGING : Phase.PENDING;
         }
-        boolean applied = state.applied() == deployment.serial();
-        boolean done =
-                state.outcome() == Outcome.FAILED ? !applied && state.running().equals(deployment.previous()) : applied;
-        return done ? Phase.DONE : Phase.PENDING;
+        return state.hasReached(deployment) ? Phase.DONE : Phase.PENDING;
     }
 
     private void report(String text) {
@@ -294,26 +366,23 @@ public final class Reconciler {
         publish();
     }
 
-    private void publish() {
-        LocalState state = store.get();
-        String obstacle = Stream.of(documents.obstacle(), configurationProblem, change == null ? problem : "")
+    private String obstacle(String problem) {
+        return Stream.of(
+                        documents.obstacle(), configurationProblem, installation.stuck(), change == null ? problem : "")
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse("");
+    }
+
+    private void publish() {
+        LocalState state = store.get();
+        String obstacle = obstacle(setback.reason());
+        String shown = obstacle(setback.publicReason());
+        stuckInReturn &= !installation.stuck().isEmpty();
         boolean holds = !optional && !(serves && configurationProblem.isEmpty());
-        // During a change, a new filter is not required yet, and one that is being removed no longer is.
-        List<String> required = state.running().requiredFilters().stream()
-                .filter(name -> !optional
-                        && (!state.intent().open()
-                                || state.intent().target().requiredFilters().contains(name)))
-                .toList();
-        installation.gate(
-                holds
-                        ? "the member does not run the cluster's deployment yet"
-                                + (obstacle.isEmpty() ? "" : ": " + obstacle)
-                        : "",
-                required,
-                state.running().hasPlugins());
+        List<String> required = optional ? List.of() : state.requiredFilters();
+        String reason = "the member does not run the cluster's deployment yet" + (shown.isEmpty() ? "" : ": " + shown);
+        installation.gate(holds ? reason : "", required, state.running().hasPlugins());
         progress = new Progress(
                 documents.digest(),
                 documents.current().serial(),
@@ -323,6 +392,9 @@ public final class Reconciler {
                 obstacle.isEmpty() ? activity : obstacle,
                 holds,
                 state.joined(),
-                documents.refused());
+                documents.refused(),
+                true,
+                requests,
+                stuckInReturn);
     }
 }

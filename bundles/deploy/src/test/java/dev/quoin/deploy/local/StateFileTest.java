@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.SignedDeployment;
+import dev.quoin.deploy.format.Trial;
 import dev.quoin.deploy.rollout.LocalState;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,5 +48,26 @@ final class StateFileTest {
         services.stop();
         assertThatThrownBy(() -> file.save(ACCEPTED)).isInstanceOf(CancellationException.class);
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void readsTheFileAndTheDocumentOfRelease110() throws Exception {
+        String content = "{'bundles':[],'configurations':{},'requiredFilters':[],'engine':'mvstore'}";
+        String document =
+                "{'format':1,'purpose':'APPLY','cluster':'c','serial':2,'content':C_,'previous':C_,'previousEngine':'','members':['a']}";
+        String state =
+                "{'signed':{'document':'D_','signature':'s'},'outcome':'ROLLING','failure':'','joined':true,'running':C_,'applied':1,"
+                        + "'intent':{'open':true,'target':C_,'managed':[],'broken':[],'step':'s','attempts':1},'undo':{'serial':2,'content':C_}}";
+        Files.writeString(
+                directory.resolve("state.json"),
+                state.replace("D_", document.replace("C_", content).replace("'", "\\'"))
+                        .replace("C_", content)
+                        .replace('\'', '"'));
+
+        LocalState read = new StateFile(directory, services).get();
+
+        assertThat(read.intent().turn().process()).isEmpty();
+        assertThat(read.signed().read().trial()).isEqualTo(Trial.DEFAULT);
+        assertThat(read.signed().read().earlier()).isEmpty();
     }
 }

@@ -56,7 +56,7 @@ final class RolloutPlannerTest {
     }
 
     private static RolloutPlanner.Action next(Peer self, List<Peer> others) {
-        return new RolloutPlanner(self, others, "b", ALL, turnOf("")).next();
+        return new RolloutPlanner(self, others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE).next();
     }
 
     /** Plans for five voters, so that a quorum remains although the last one does not answer. */
@@ -66,7 +66,7 @@ final class RolloutPlannerTest {
                 following("c", Phase.PENDING, false),
                 following("d", Phase.PENDING, false),
                 silent("e", Contact.SUSPECT));
-        return new RolloutPlanner(self, others, "b", expected, turnOf(turn)).next();
+        return new RolloutPlanner(self, others, "b", expected, turnOf(turn), TurnWatch.Findings.NONE).next();
     }
 
     private static Rollout turnOf(String id) {

@@ -21,6 +21,7 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.V2Requests;
+import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Outcome;
@@ -145,7 +146,7 @@ final class StubCluster {
     private static <T> T stub(Class<T> type, Map<String, Function<Object[], Object>> methods) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
-                new Class<?>[] {type},
+                type == ManagedBundles.class ? new Class<?>[] {type, GuardedChanges.class} : new Class<?>[] {type},
                 (proxy, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method::toString)
                         .apply(arguments)));
     }
@@ -198,7 +199,19 @@ final class StubCluster {
                             call -> List.of()));
             services.bundles.set(stub(
                     ManagedBundles.class,
-                    Map.of("hosted", call -> true, "jars", call -> Map.of(), "operations", call -> operations)));
+                    Map.of(
+                            "hosted",
+                            call -> true,
+                            "jars",
+                            call -> Map.of(),
+                            "operations",
+                            call -> operations,
+                            "stuck",
+                            call -> "",
+                            "failures",
+                            call -> List.of(),
+                            "supervise",
+                            call -> null)));
             start(Progress.Phase.DONE);
         }
 
@@ -214,7 +227,15 @@ final class StubCluster {
             SignedDeployment signed = store.get().signed();
             Progress progress = new Progress(
                     signed.digest(), signed.read().serial(), store.get().outcome(), "", phase, "", false, true, "");
-            BundleContext context = stub(BundleContext.class, Map.of("getBundles", call -> new Bundle[0]));
+            BundleContext context = stub(
+                    BundleContext.class,
+                    Map.of(
+                            "getBundles",
+                            call -> new Bundle[0],
+                            "addBundleListener",
+                            call -> null,
+                            "removeBundleListener",
+                            call -> null));
             Configurations configurations = new Configurations(
                     stub(ConfigurationAdmin.class, Map.of("listConfigurations", call -> null)), context, services);
             installation =

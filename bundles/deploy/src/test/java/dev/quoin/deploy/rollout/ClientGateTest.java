@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
+import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
+import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
+import dev.quoin.deploy.format.SignedDeployment;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,13 +94,13 @@ final class ClientGateTest {
     }
 
     @Test
-    void aNewFilterHasItsOwnConfigurationAfterARestartInTheMiddleOfTheChange() {
+    void aMemberThatEndsInTheMiddleOfAChangeStartsWithItsEarlierFilterAndConfiguration() {
         cluster.publish(SECOND, FIRST);
         cluster.runUntil(() -> member.runs(SECOND));
         assertThat(member.process.progress().phase()).isEqualTo(Progress.Phase.CHANGING);
         member.stop(0);
         member.tick();
-        assertThat(member.runs(SECOND)).isTrue();
+        assertThat(member.runs(FIRST)).isTrue();
     }
 
     @Test
@@ -131,6 +134,49 @@ final class ClientGateTest {
         assertThat(member.gate).isNotEmpty();
         cluster.settle();
         assertThat(member.runs(SECOND)).isTrue();
+    }
+
+    @Test
+    void aFilterAndItsConfigurationChangeAsOneWhileItsRequestsWait() {
+        member.atStop = () -> assertThat(member.held).containsExactly("filter");
+        member.inTrial = () -> {
+            assertThat(member.held).isEmpty();
+            throw new DeployException("it fails on a request");
+        };
+        cluster.publish(SECOND, FIRST);
+        cluster.runUntil(() -> {
+            assertThat(member.runs(FIRST) || member.runs(SECOND)).isTrue();
+            return member.get().outcome() == Outcome.FAILED && member.process.isSettled();
+        });
+        assertThat(member.held).isEmpty();
+    }
+
+    @Test
+    void aMemberThatRestartsDuringARolloutDoesNotChangeWhileAnotherIsDown() {
+        cluster.publish(SECOND, FIRST);
+        cluster.members.get(1).stop(FOR_LONG);
+        member.stop(0);
+        cluster.run(120_000);
+        assertThat(cluster.begun).isEmpty();
+        assertThat(member.gate).isEmpty();
+    }
+
+    @Test
+    void anEditedCopyIsReplacedAndNeverWrittenToTheKey() {
+        String genuine = cluster.document;
+        LocalState state = member.get();
+        SignedDeployment edited =
+                new SignedDeployment(state.signed().document().replace("SECRET_1", "EDITED"), "invalid");
+        Content running = new Content(FIRST.bundles(), SECOND.configurations(), List.of(), "");
+        for (SignedDeployment copy : List.of(edited, state.signed())) {
+            member.stop(0);
+            member.save(new LocalState(copy, state.outcome(), "", true, running, 1, state.intent(), state.undo()));
+            cluster.document = "";
+            cluster.promised = FIRST;
+            cluster.run(20_000);
+            assertThat(member.get()).isEqualTo(state);
+            assertThat(cluster.document).isEqualTo(genuine);
+        }
     }
 
     private static Content filter(int version) {

@@ -45,6 +45,7 @@ final class SimulatedCluster {
 
     private Deployment last = Deployment.NONE;
     private SimulatedMember leader;
+    private boolean crashed;
 
     SimulatedCluster(long seed, int size) {
         random = new Random(new SplittableRandom(seed).nextLong());
@@ -109,6 +110,7 @@ final class SimulatedCluster {
 
     void mayCrash() {
         if (untilCrash-- == 0) {
+            crashed = true;
             throw new SimulatedMember.Crash();
         }
     }
@@ -120,11 +122,24 @@ final class SimulatedCluster {
         }
     }
 
+    /** A member that has not failed by itself restarts only while the others are a quorum. */
+    void restarts(SimulatedMember member) {
+        if (!crashed && member.gate.isEmpty() && !member.get().failure().startsWith(member.id)) {
+            assertThat(voters().filter(other -> other != member && other.process != null)
+                            .count())
+                    .as("the voters that are up while %s restarts", member.id)
+                    .isGreaterThanOrEqualTo(Math.min(voters().count() / 2 + 1, voters().count() - 1));
+        }
+    }
+
     void begins(SimulatedMember member) {
+        // A return does not wait for a member that is down.
+        boolean returning = last.isReturn(member.get().outcome());
         assertThat(members.stream()
                         .filter(other -> other.get().intent().open()
                                 && (other.process == null
-                                        || other.process.progress().phase() != Progress.Phase.BLOCKED))
+                                        ? !returning
+                                        : other.process.progress().phase() != Progress.Phase.BLOCKED))
                         .map(other -> other.id))
                 .as("members that change beside %s", member.id)
                 .isEmpty();

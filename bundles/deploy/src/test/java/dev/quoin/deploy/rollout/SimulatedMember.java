@@ -9,19 +9,26 @@ import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
+import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
+import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.ChangePlanner;
 import dev.quoin.deploy.plan.Inventory;
 import dev.quoin.deploy.plan.Rollout;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A real {@link Reconciler} on a simulated disk, framework and network. The process can crash after every effect. */
 final class SimulatedMember implements StateStore, ClusterAccess, Installation {
@@ -30,6 +37,10 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
 
     static final class Crash extends RuntimeException {
         private static final long serialVersionUID = 1L;
+    }
+
+    interface Misbehaviour {
+        void happen() throws DeployException;
     }
 
     final String id;
@@ -51,6 +62,16 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     /** Whether its requests to the other members' deployment pages get no answer. */
     boolean unanswered;
 
+    /** What the new code does in this member's trial. */
+    Misbehaviour inTrial = () -> {};
+    /** What the running code does when this member replaces or uninstalls it. */
+    Misbehaviour atStop = () -> {};
+    /** The time for which the process stays down after a crash, or -1 for a few seconds. */
+    long downMillis = -1;
+
+    String stuck = "";
+    List<String> held = List.of();
+    BooleanSupplier abandoned = () -> false;
     boolean learner;
     /** Null while the process is down. */
     Reconciler process;
@@ -63,6 +84,9 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     private final SimulatedCluster cluster;
     private LocalState state = LocalState.NEW;
     private boolean ticking;
+    private int starts;
+    private boolean watching;
+    private ChangePlanner fallback = new ChangePlanner(Content.EMPTY, List.of());
 
     SimulatedMember(String id, SimulatedCluster cluster) {
         this.id = id;
@@ -71,12 +95,17 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     void tick() {
+        if (ticking && process != null) {
+            review();
+        }
         if (ticking || cluster.now < restartAt) {
             return;
         }
         ticking = true;
         try {
             if (process == null) {
+                starts++;
+                fallback.outstanding(inventory).forEach(change -> inventory = inventory.after(change));
                 process = new Reconciler(
                         this, this, this, new Documents(this, this, SimulatedCluster.TRUST), () -> cluster.now, false);
                 process.start();
@@ -84,7 +113,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
                 process.tick();
             }
         } catch (Crash e) {
-            stop(cluster.random.nextInt(3_000));
+            stop(downMillis < 0 ? cluster.random.nextInt(3_000) : downMillis);
         } catch (IOException e) {
             assertThat(e).hasMessage("no quorum");
         } catch (DeployException e) {
@@ -94,7 +123,21 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
         }
     }
 
+    private void review() {
+        try {
+            if (watching) {
+                watching = false;
+                process.reviewChange();
+                watching = true;
+            }
+        } catch (DeployException | IOException noQuorum) {
+            watching = true;
+        }
+    }
+
     void stop(long millis) {
+        stuck = "";
+        held = List.of();
         process = null;
         gate = "down";
         configurations.clear();
@@ -197,7 +240,10 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public Inventory inventory() {
+    public Inventory inventory() throws DeployException {
+        if (!stuck.isEmpty()) {
+            throw new DeployException(stuck);
+        }
         return inventory;
     }
 
@@ -214,7 +260,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void apply(Change change, boolean repeated, Consumer<String> progress) throws DeployException {
+    public void apply(Change change, Swap swap, boolean repeated, Consumer<String> progress) throws DeployException {
         assertThat(change.jars()).allMatch(jar -> jars.contains(jar.sha256()));
         if (change.kind() == failing && state.outcome() != Outcome.FAILED) {
             if (dies) {
@@ -227,27 +273,116 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
                 && inventory.bundles().get(change.name()).active()) {
             throw new DeployException("a component would be lost");
         }
-        effect(() -> inventory = inventory.after(change));
+        if (change.replaces() || change.kind() == Change.Kind.UNINSTALL) {
+            atStop.happen();
+        }
+        if (restartsMember(change.name())) {
+            cluster.restarts(this);
+        }
+        effect(() -> {
+            inventory = inventory.after(change);
+            write(swap.to(), swap.pids());
+        });
     }
 
     @Override
     public List<String> unconfigured(Content content) {
-        return content.configurations().keySet().stream()
-                .filter(pid -> !content.configurations().get(pid).equals(configurations.get(pid)))
+        return Stream.concat(content.configurations().keySet().stream(), configurations.keySet().stream())
+                .distinct()
+                .sorted()
+                .filter(pid -> !Objects.equals(content.configurations().get(pid), configurations.get(pid)))
                 .toList();
     }
 
     @Override
-    public void configure(Content content) throws DeployException {
+    public void configure(Content content, List<String> pids) throws DeployException {
         if (lacksSecret) {
             throw new DeployException("a secret is missing");
         }
-        effect(() -> configurations.putAll(content.configurations()));
+        effect(() -> write(content, pids));
+    }
+
+    private void write(Content content, List<String> pids) {
+        pids.forEach(pid -> configurations.compute(
+                pid, (key, old) -> content.configurations().get(pid)));
     }
 
     @Override
-    public void pruneConfigurations(Content content) {
-        effect(() -> configurations.keySet().retainAll(content.configurations().keySet()));
+    public void restore(View view, SignedDeployment signed) {
+        if (!learner && view.document().equals(cluster.document)) {
+            cluster.document = Json.write(signed);
+        }
+    }
+
+    @Override
+    public String process() {
+        return "run " + starts;
+    }
+
+    @Override
+    public String stuck() {
+        return stuck;
+    }
+
+    @Override
+    public void limit(Duration stepTimeout, BooleanSupplier condition) {
+        abandoned = condition;
+    }
+
+    @Override
+    public void setFallback(Content content, List<String> managed, String engine) {
+        ChangePlanner next = new ChangePlanner(content.withEngine(""), managed);
+        if (!next.equals(fallback)) {
+            effect(() -> fallback = next);
+        }
+    }
+
+    /** Each running bundle reads the PID of its name. */
+    @Override
+    public Map<String, Set<String>> readers() {
+        return inventory.bundles().keySet().stream()
+                .filter(name -> inventory.bundles().get(name).active())
+                .collect(Collectors.toMap(name -> name, Set::of));
+    }
+
+    @Override
+    public Set<String> withDependents(Set<String> bundles) {
+        return bundles;
+    }
+
+    @Override
+    public boolean restartsMember(String bundle) {
+        return bundle.equals(SERVER);
+    }
+
+    @Override
+    public void check(List<Sample> samples) {
+        assertThat(samples).isEmpty();
+    }
+
+    @Override
+    public long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
+            throws DeployException {
+        release.run();
+        watching = true;
+        try {
+            inTrial.happen();
+        } finally {
+            watching = false;
+        }
+        return 1;
+    }
+
+    @Override
+    public long switchEngine(String engine, Duration trial, Consumer<String> progress) throws DeployException {
+        assertThat(held).as("the filters that wait for a copy of the store").isEmpty();
+        apply(Change.of(Change.Kind.SWITCH, engine), Swap.NONE, false, progress);
+        return 1;
+    }
+
+    @Override
+    public void hold(List<String> bundles) {
+        held = bundles;
     }
 
     @Override
@@ -265,7 +400,9 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
 
     @Override
     public void gate(String reason, List<String> requiredFilters, boolean active) {
-        assertThat(inventory.bundles().keySet().containsAll(requiredFilters))
+        // After a failure, requests rightly wait for a required filter that the member installs again.
+        assertThat(state.outcome() == Outcome.FAILED
+                        || inventory.bundles().keySet().containsAll(requiredFilters))
                 .as("requests would wait for %s", requiredFilters)
                 .isTrue();
         gate = reason;

@@ -210,10 +210,13 @@ final class Router {
         if (entry != null && !enter.test(entry.scope())) {
             exchange.abort();
         } else if (entry != null) {
+            entry.scope().calling();
             try {
                 entry.handler().handle(request, exchange);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 failed(request, e);
+            } finally {
+                entry.scope().returned();
             }
         } else if (reason.isEmpty() && paths.find(site.listener(), request.path() + "/") != null) {
             // As Go's ServeMux does for a subtree that is named without its slash.
@@ -229,6 +232,10 @@ final class Router {
     }
 
     private void failed(HttpRequest request, Throwable cause) {
+        PathTable.Entry entry = site.paths().find(site.listener(), request.path());
+        if (entry != null) {
+            entry.scope().counter().failed(cause);
+        }
         LOG.atError().addKeyValue("path", request.path()).setCause(cause).log("an HTTP handler failed");
         exchange.fail(500, "");
     }

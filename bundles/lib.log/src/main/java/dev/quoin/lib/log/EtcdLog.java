@@ -16,6 +16,7 @@ public final class EtcdLog implements AutoCloseable {
     private static final ThreadLocal<StringBuilder> BUFFER = ThreadLocal.withInitial(() -> new StringBuilder(512));
 
     private volatile LogLevel level;
+    private volatile @Nullable MaskedSecrets secrets;
     private final LineFormat format;
     private final LogOutput output;
     private final Clock clock = Clock.systemUTC();
@@ -65,6 +66,11 @@ public final class EtcdLog implements AutoCloseable {
         level = lowest;
     }
 
+    /** Replaces these texts in all later lines. */
+    void mask(List<String> longestFirst) {
+        secrets = new MaskedSecrets(longestFirst);
+    }
+
     /** Closes the files among the outputs. What is written later is lost, quietly. */
     @Override
     public void close() {
@@ -102,6 +108,12 @@ public final class EtcdLog implements AutoCloseable {
         }
         if (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        MaskedSecrets known = secrets;
+        if (known != null) {
+            message = known.text(message);
+            fields = fields.stream().map(known::field).toList();
+            cause = known.cause(cause);
         }
         if (host != null) {
             host.write(lineLevel, message, fields, cause);

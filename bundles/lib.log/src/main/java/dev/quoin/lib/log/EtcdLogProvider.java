@@ -1,8 +1,10 @@
 package dev.quoin.lib.log;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.Logger;
@@ -12,7 +14,7 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /** What slf4j finds through {@code META-INF/services}; made once for each class loader that holds slf4j. */
-public final class EtcdLogProvider implements SLF4JServiceProvider, ILoggerFactory {
+public final class EtcdLogProvider implements SLF4JServiceProvider, ILoggerFactory, Consumer<List<String>> {
     private static final String API_VERSION = "2.0.99";
 
     private final IMarkerFactory markers = new BasicMarkerFactory();
@@ -57,6 +59,12 @@ public final class EtcdLogProvider implements SLF4JServiceProvider, ILoggerFacto
     /** Writes lines of this level and above from now on, whichever logger they come from. */
     void level(LogLevel lowest) {
         log.level(lowest);
+    }
+
+    /** Takes the secrets to mask, the longest first. The bundle {@code deploy} calls it, which sees only slf4j's types and the JDK's. */
+    @Override
+    public void accept(List<String> secrets) {
+        log.mask(secrets);
     }
 
     @Override

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.wiring.BundleWiring;
@@ -67,5 +69,48 @@ public final class BundleDependencies {
         }
         return wiring.getProvidedWires(PackageNamespace.PACKAGE_NAMESPACE).stream()
                 .anyMatch(wire -> !wire.getRequirer().getBundle().equals(target));
+    }
+
+    /** Returns the services that a bundle has registered. */
+    static Stream<ServiceReference<?>> services(Bundle bundle) {
+        ServiceReference<?>[] services = bundle.getState() == Bundle.ACTIVE ? bundle.getRegisteredServices() : null;
+        return services == null ? Stream.empty() : Arrays.stream(services);
+    }
+
+    /** Returns a bundle, the bundles that are wired to it, and the plugins that use the services of plugins among those. */
+    public static Set<Bundle> withDependents(Bundle bundle) {
+        Set<Bundle> found = new HashSet<>();
+        addWithDependents(bundle, found);
+        return found;
+    }
+
+    private static void addWithDependents(Bundle bundle, Set<Bundle> found) {
+        if (!found.add(bundle)) {
+            return;
+        }
+        Stream.ofNullable(bundle.adapt(BundleWiring.class))
+                .flatMap(wiring -> Stream.ofNullable(wiring.getProvidedWires(null)))
+                .flatMap(List::stream)
+                .forEach(wire -> addWithDependents(wire.getRequirer().getBundle(), found));
+        if (!InstalledBundles.isOurs(bundle)) {
+            services(bundle)
+                    .flatMap(service -> Stream.ofNullable(service.getUsingBundles()))
+                    .flatMap(Arrays::stream)
+                    .filter(InstalledBundles::isPlugin)
+                    .forEach(user -> addWithDependents(user, found));
+        }
+    }
+
+    /** Returns whether a bundle may provide one of these engines. The empty name stands for an unknown engine. */
+    public static boolean mayOfferEngine(Bundle bundle, List<String> engines) {
+        if (engines.contains("")) {
+            return String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
+                    .contains("dev.quoin.api.backend");
+        }
+        return services(bundle)
+                .filter(service -> List.of((String[]) service.getProperty(Constants.OBJECTCLASS))
+                        .contains(ENGINE))
+                .anyMatch(service ->
+                        !(service.getProperty(ENGINE_NAME) instanceof String name) || engines.contains(name));
     }
 }

@@ -36,4 +36,9 @@ public record ComponentState(
     public String failure() {
         return "component " + name + " failed: " + cause;
     }
+
+    /** As {@link #failure}, for pages without a login. It leaves out the exception's message, which may quote a secret. */
+    String publicFailure() {
+        return "component " + name + " failed: " + cause.split(":", 2)[0];
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.operations.bundles;
 
+import dev.quoin.api.trial.Secrets;
 import dev.quoin.operations.bundles.ComponentState.Phase;
 import io.grpc.BindableService;
 import java.util.ArrayList;
@@ -174,7 +175,8 @@ public final class ComponentStates {
 
     /** One line of a stack trace: the innermost exception and its message. */
     static String rootCause(String trace) {
-        String line = trace.lines()
+        String line = Secrets.mask(trace)
+                .lines()
                 .filter(candidate -> candidate.startsWith(CAUSED_BY))
                 .reduce((outer, inner) -> inner)
                 .map(innermost -> innermost.substring(CAUSED_BY.length()))

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -76,6 +77,17 @@ public final class Components {
                 .flatMap(component -> Arrays.stream(component.configurationPid))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the PIDs that a bundle's components and managed services read. */
+    public Set<String> configurationPids(Bundle bundle) {
+        Set<String> pids = new LinkedHashSet<>();
+        runtime.getComponentDescriptionDTOs(bundle)
+                .forEach(component -> pids.addAll(List.of(component.configurationPid)));
+        BundleDependencies.services(bundle)
+                .flatMap(service -> Stream.ofNullable(service.getProperty(Constants.SERVICE_PID)))
+                .forEach(pid -> pids.add(pid.toString()));
+        return pids;
     }
 
     private static boolean isOffered(String type, @Nullable String target, Bundle bundle) {

@@ -28,20 +28,20 @@ public final class FailedComponents {
     /** Asks SCR now. Returns a line for each failed component, by the name of its bundle. */
     public synchronized Map<String, List<String>> look() {
         Map<String, List<String>> found = new TreeMap<>();
+        List<String> shown = new ArrayList<>();
         for (ComponentState state : states.get()) {
             if (state.phase() == Phase.FAILED) {
                 found.computeIfAbsent(InstalledBundles.name(state.bundle()), name -> new ArrayList<>())
                         .add(state.failure());
+                shown.add(InstalledBundles.name(state.bundle()) + ": " + state.publicFailure());
             }
         }
-        lines = found.entrySet().stream()
-                .flatMap(bundle -> bundle.getValue().stream().map(failure -> bundle.getKey() + ": " + failure))
-                .toList();
+        lines = List.copyOf(shown);
         return found;
     }
 
     /**
-     * The result of the last {@link #look}. Schedules another, at most once a second: SCR does not announce every
+     * The result of the last {@link #look}, for pages without a login. Schedules another, at most once a second: SCR does not announce every
      * failure.
      */
     public List<String> cached() {

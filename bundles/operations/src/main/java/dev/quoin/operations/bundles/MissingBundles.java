@@ -1,6 +1,7 @@
 package dev.quoin.operations.bundles;
 
 import dev.quoin.api.operations.Absence;
+import dev.quoin.api.trial.Secrets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class MissingBundles implements Absence {
     private final BundleNames stopped;
     private volatile List<String> missing = List.of();
     private volatile boolean replacing;
+    private volatile Supplier<String> stuck = () -> "";
 
     /**
      * @param finder lists what is missing, and may block
@@ -48,7 +50,7 @@ public final class MissingBundles implements Absence {
         }
         if (now.isEmpty()) {
             String gaveUp = failure.get();
-            return gaveUp.isEmpty() ? "" : "the member failed: " + gaveUp;
+            return gaveUp.isEmpty() ? "" : "the member failed: " + Secrets.mask(gaveUp);
         }
         if (now.get(0).startsWith(UnsatisfiedReferences.ENGINE)) {
             String engine = now.get(0).substring(UnsatisfiedReferences.ENGINE.length());
@@ -70,7 +72,13 @@ public final class MissingBundles implements Absence {
 
     @Override
     public List<String> failedComponents() {
-        return components.cached();
+        String hanging = stuck.get();
+        return hanging.isEmpty() ? components.cached() : List.of(hanging);
+    }
+
+    /** Sets what tells of a plugin's thread that cannot be ended, which counts as a failed component. */
+    public void reportStuck(Supplier<String> reason) {
+        stuck = reason;
     }
 
     @Override

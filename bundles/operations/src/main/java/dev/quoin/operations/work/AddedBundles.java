@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
@@ -34,6 +35,16 @@ public final class AddedBundles {
     /** The permanent location of a new bundle's jar. */
     Path place(CandidateJar jar) {
         return directory == null ? jar.file().toAbsolutePath() : directory.resolve(jar.name() + ".jar");
+    }
+
+    /** Returns where the jar of an added bundle is kept. It must not be called in a container. */
+    public Path place(String bundle) {
+        return Objects.requireNonNull(directory).resolve(bundle + ".jar");
+    }
+
+    /** Returns the member's data directory. It must not be called in a container. */
+    public Path dataDirectory() {
+        return Objects.requireNonNull(Objects.requireNonNull(directory).getParent());
     }
 
     /** Copies a jar to its place, durably and atomically. */

@@ -67,6 +67,7 @@ public final class BundleInstall {
                 requireWorking(bundle);
                 overrides.remove(bundle);
             }
+            check.tryInstalled(installed);
             for (CandidateJar jar : jars) {
                 added.keep(jar);
             }
@@ -158,7 +159,7 @@ public final class BundleInstall {
             bundle.start(Bundle.START_ACTIVATION_POLICY | (added.isUsed() ? Bundle.START_TRANSIENT : 0));
         } catch (BundleException e) {
             throw new OperationException(
-                    InstalledBundles.name(bundle) + " failed to start: " + e.getMessage(),
+                    InstalledBundles.name(bundle) + " failed to start: " + StartStop.cause(e),
                     "See the member's log for details.",
                     e);
         }
@@ -187,6 +188,8 @@ public final class BundleInstall {
     }
 
     private void rollBack(Bundle bundle) {
+        // A plugin that was interrupted may have left the flag set, with which no file can be synced.
+        Thread.interrupted();
         try {
             if (added.contains(bundle)) {
                 added.remove(bundle);

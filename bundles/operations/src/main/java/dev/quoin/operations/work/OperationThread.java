@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread on which bundles are stopped, started, updated and switched, one operation at a time. It is never interrupted:
- * what it stops may be writing to a store.
+ * The thread on which bundles are stopped, started, updated and switched, one operation at a time. Only {@link Deadlines}
+ * interrupts it, and only in a plugin's code: what it stops may be writing to a store.
  */
 public final class OperationThread implements AutoCloseable {
 
@@ -31,12 +31,14 @@ public final class OperationThread implements AutoCloseable {
     private static final int THREAD_IDLE_SECONDS = 10;
 
     private final LongSupplier nanos;
+    private final Deadlines deadlines;
     private final ThreadPoolExecutor thread;
     private @Nullable RunningOperation latest;
     private boolean closed;
 
     /** @param nanos a monotonic clock */
-    public OperationThread(LongSupplier nanos) {
+    public OperationThread(LongSupplier nanos, Deadlines deadlines) {
+        this.deadlines = deadlines;
         this.nanos = nanos;
         // The queue holds one at most: another operation is refused while one is under way.
         this.thread = new ThreadPoolExecutor(
@@ -50,7 +52,7 @@ public final class OperationThread implements AutoCloseable {
 
     /** Starts an operation. Throws if another is in progress. */
     public RunningOperation begin(String name, Work work) throws OperationException {
-        return execute(new RunningOperation(name, nanos), work);
+        return execute(name, false, work);
     }
 
     /**
@@ -58,13 +60,17 @@ public final class OperationThread implements AutoCloseable {
      * remembered.
      */
     public RunningOperation beginCancellable(String name, Work work) throws OperationException {
-        RunningOperation operation = new RunningOperation(name, nanos);
-        operation.keepCancel();
-        return execute(operation, work);
+        return execute(name, true, work);
     }
 
-    private synchronized RunningOperation execute(RunningOperation operation, Work work) throws OperationException {
+    private synchronized RunningOperation execute(String name, boolean cancellable, Work work)
+            throws OperationException {
         refuseWhileBusy();
+        RunningOperation operation = new RunningOperation(name, nanos);
+        deadlines.watch(operation, this::isClosed);
+        if (cancellable) {
+            operation.keepCancel();
+        }
         latest = operation;
         thread.execute(() -> run(operation, work));
         return operation;
@@ -72,6 +78,9 @@ public final class OperationThread implements AutoCloseable {
 
     /** Adopts an operation that the launcher carries out, and ends it when {@code end} completes. */
     public synchronized void follow(RunningOperation operation, CompletableFuture<String> end) {
+        if (!operation.equals(latest) && !end.isDone()) {
+            deadlines.watch(operation, this::isClosed);
+        }
         latest = operation;
         var unused = end.whenComplete((text, failure) -> {
             if (isClosed()) {
@@ -81,7 +90,10 @@ public final class OperationThread implements AutoCloseable {
                 operation.end(Outcome.DONE, text, "");
             } else {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-                operation.end(Outcome.FAILED, String.valueOf(cause.getMessage()), "See the member's log for details.");
+                operation.end(
+                        Outcome.FAILED,
+                        deadlines.explain(String.valueOf(cause.getMessage())),
+                        "See the member's log for details.");
             }
         });
     }
@@ -99,6 +111,10 @@ public final class OperationThread implements AutoCloseable {
         if (closed) {
             throw new OperationException("the operations bundle is stopping", "Try again in a moment.");
         }
+        String stuck = deadlines.stuck();
+        if (!stuck.isEmpty()) {
+            throw new OperationException(stuck, "No bundle can be changed until then.");
+        }
         if (latest != null && !latest.step().isLast()) {
             throw new OperationException(
                     "busy: " + latest.name() + " is in progress",
@@ -106,7 +122,7 @@ public final class OperationThread implements AutoCloseable {
         }
     }
 
-    private static void run(RunningOperation operation, Work work) {
+    private void run(RunningOperation operation, Work work) {
         try {
             String end = work.run(operation);
             if (end != null) {
@@ -114,7 +130,7 @@ public final class OperationThread implements AutoCloseable {
             }
         } catch (OperationException e) {
             LOG.debug("operation failed", e);
-            operation.end(Outcome.FAILED, e.reason(), e.advice());
+            operation.end(Outcome.FAILED, deadlines.explain(e.reason()), e.advice());
         } catch (RuntimeException | Error e) {
             LOG.atError().setCause(e).log(operation.name() + " failed: " + e);
             operation.end(Outcome.FAILED, e.toString(), "The member's log has the stack trace.");

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,11 @@ public final class Overrides {
             return directory.resolve(name);
         }
         return directory.resolve(updateName(location));
+    }
+
+    /** Returns the path of an added bundle's override jar. It must not be called in a container. */
+    public Path placeOfAdded(String bundle) {
+        return Objects.requireNonNull(directory).resolve(bundle + ".jar");
     }
 
     private String updateName(String location) throws OperationException {

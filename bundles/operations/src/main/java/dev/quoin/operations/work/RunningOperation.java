@@ -4,6 +4,7 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Amount;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.api.trial.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -100,7 +101,8 @@ public final class RunningOperation implements Operation {
         if (step.isLast()) {
             return;
         }
-        Step next = new Step(name, text, outcome, advice, amount, (nanos.getAsLong() - began) / 1_000_000);
+        Step next =
+                new Step(name, Secrets.mask(text), outcome, advice, amount, (nanos.getAsLong() - began) / 1_000_000);
         step = next;
         listeners.removeIf(listener -> !tell(listener, next));
         if (next.isLast()) {

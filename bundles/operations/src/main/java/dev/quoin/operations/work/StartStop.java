@@ -102,8 +102,9 @@ public final class StartStop {
         try {
             bundle.start(Bundle.START_TRANSIENT | Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {
-            throw new OperationException(
-                    InstalledBundles.name(bundle) + " failed to start: " + e.getMessage(), advice, e);
+            throw new OperationException(InstalledBundles.name(bundle) + " failed to start: " + cause(e), advice, e);
+        } finally {
+            Thread.interrupted();
         }
     }
 
@@ -151,9 +152,17 @@ public final class StartStop {
             bundle.stop(Bundle.STOP_TRANSIENT);
         } catch (BundleException e) {
             throw new OperationException(
-                    InstalledBundles.name(bundle) + " failed to stop: " + e.getMessage(),
+                    InstalledBundles.name(bundle) + " failed to stop: " + cause(e),
                     "See the member's log for details.",
                     e);
+        } finally {
+            // A plugin that was interrupted may have left the flag set, with which no jar can be read.
+            Thread.interrupted();
         }
+    }
+
+    /** Adds what an activator has thrown, which the framework's message leaves out. */
+    static String cause(BundleException e) {
+        return e.getMessage() + (e.getCause() == null ? "" : " " + e.getCause());
     }
 }

@@ -38,6 +38,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     private final ComponentStates states;
     private final Readiness readiness;
     private final Ports ports;
+    private final LocalTrial trial;
 
     /** @param watched selects the bundles whose components are checked, besides those that an update restarts */
     public UpdateCheck(
@@ -45,7 +46,9 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
             Predicate<Bundle> watched,
             ComponentStates states,
             Readiness readiness,
-            Ports ports) {
+            Ports ports,
+            LocalTrial trial) {
+        this.trial = trial;
         this.ports = ports;
         this.bundles = bundles;
         this.watched = watched;
@@ -88,7 +91,11 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
      */
     void verify(Baseline before, Supplier<String> failure) throws OperationException {
         try {
+            trial.deadlines().requireMet();
             awaitAsBefore(before, orShutdown(failure));
+            trial.run(bundles.list(true).stream()
+                    .filter(bundle -> before.restarted().contains(bundle.getBundleId()))
+                    .toList());
         } finally {
             refuseShutdown();
         }
@@ -130,7 +137,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     }
 
     /** Whether the bundle owns the listeners, so that restarting it closes and reopens the ports. */
-    boolean holdsPorts(Bundle bundle) {
+    public boolean holdsPorts(Bundle bundle) {
         return ports.belongTo(bundle);
     }
 
@@ -149,9 +156,17 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
 
     /** Returns once the components of bundles that were just started work, or wait for a service. */
     void verifyStarted(Collection<Bundle> started) throws OperationException {
+        trial.deadlines().requireMet();
         Set<Long> ids = ids(started);
         Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE);
-        new UpdateCheck(bundles, bundle -> false, states, readiness, ports).settle(none, type -> true);
+        new UpdateCheck(bundles, bundle -> false, states, readiness, ports, trial).settle(none, type -> true);
+        trial.deadlines().requireMet();
+        refuseShutdown();
+    }
+
+    /** Returns once bundles that were just installed have passed their trial. */
+    void tryInstalled(Collection<Bundle> installed) throws OperationException {
+        trial.run(installed);
         refuseShutdown();
     }
 

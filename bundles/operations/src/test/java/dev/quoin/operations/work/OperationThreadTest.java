@@ -13,7 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class OperationThreadTest {
-    private final OperationThread thread = new OperationThread(System::nanoTime);
+    private final OperationThread thread =
+            new OperationThread(System::nanoTime, new Deadlines(new PluginThreads(type -> "")));
 
     @AfterEach
     void close() {

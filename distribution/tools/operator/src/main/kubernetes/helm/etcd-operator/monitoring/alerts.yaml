@@ -32,6 +32,12 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: 'A write to the WAL of {{ $labels.namespace }}/{{ $labels.pod }} does not return. Check its volume.'
+  - alert: QuoinFilterFailing
+    expr: quoin_filter_failing{etcd_cluster!=""} > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: 'A request filter of {{ $labels.namespace }}/{{ $labels.pod }} fails on requests. See quoin deploy status; quoin deploy rollback takes it back.'
   - alert: QuoinDatabaseNearQuota
     expr: etcd_mvcc_db_total_size_in_bytes{etcd_cluster!=""} / (etcd_server_quota_backend_bytes > 0) > 0.85
     for: 10m

@@ -82,12 +82,15 @@ final class DeployTest {
             member.quoin("bundle", "stop", Deployer.RULE);
             assertThat(deployer.fails("status", "--check")).contains("changed locally", "start com.example.rule");
             deployer.succeeds("apply", file);
+            String second = member.print("get", KEY, "--print-value-only");
             client.put(KEY, first);
-            assertThat(deployer.fails("status", "--check")).contains("deployment 1 is not newer");
+            member.await(
+                    "the key to be restored",
+                    () -> member.print("get", KEY, "--print-value-only").equals(second));
             member.print("del", "--prefix", "_quoin/");
             member.restart();
             requireFiltered(member);
-            assertThat(deployer.succeeds("status")).contains("was deleted");
+            deployer.awaitConverged();
 
             Files.copy(other.publicKey(), deployer.publicKey(), StandardCopyOption.REPLACE_EXISTING);
             assertThat(deployer.fails("apply", file)).contains("not signed by a key");

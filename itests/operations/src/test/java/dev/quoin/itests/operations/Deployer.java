@@ -83,6 +83,7 @@ public final class Deployer {
                     member: {env: MEMBER}
                 required-filters: [com.example.rule]
                 engine: %s
+                trial: 1s
                 """.formatted(List.of(jars), engine));
     }
 

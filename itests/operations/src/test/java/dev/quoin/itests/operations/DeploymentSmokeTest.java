@@ -27,7 +27,7 @@ final class DeploymentSmokeTest {
     void addsAFilterAndSwitchesTheEngineWithoutLosingAWrite(@TempDir Path directory) throws IOException {
         Deployer deployer = new Deployer(directory);
         Files.move(GuardBundle.filter(directory), directory.resolve("my-filter.jar"));
-        String file = deployer.text("{bundles: [my-filter.jar], engine: mvstore}");
+        String file = deployer.text("{bundles: [my-filter.jar], engine: mvstore, trial: 100ms}");
         try (Cluster cluster = Members.startThree(
                 directory, member -> deployer.trustedBy(member).embedded())) {
             deployer.use("--endpoints=" + cluster.member(0).endpoint());
@@ -45,7 +45,7 @@ final class DeploymentSmokeTest {
                         return apply.isDone();
                     });
 
-            assertThat(apply.join()).contains("runs on 3 of 3 members");
+            assertThat(apply.join()).contains("The new code has seen", "runs on 3 of 3 members");
             assertThat(deployer.succeeds("status", "--check"))
                     .contains("mvstore")
                     .doesNotContain("xodus");

@@ -122,7 +122,10 @@ final class FailedComponentTest {
         int logged = member.log().length();
 
         Files.createFile(fault);
-        member.awaitAnswer("/readyz", "[-]bundles failed: " + BUNDLE + ": " + FAILURE);
+        member.awaitAnswer(
+                "/readyz",
+                "[-]bundles failed: " + BUNDLE + ": component faulty failed: java.lang.IllegalStateException");
+        assertThat(member.page("/readyz")).doesNotContain("out of");
 
         assertFailed(member.tryQuoin("status"), "degraded", BUNDLE + ": " + FAILURE);
         assertFailed(member.tryQuoin("status", "-w", "json"), "\"failed_components\":[\"" + BUNDLE);

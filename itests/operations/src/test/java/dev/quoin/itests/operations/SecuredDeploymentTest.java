@@ -54,7 +54,8 @@ final class SecuredDeploymentTest {
         writeCertificate();
         Deployer deployer = new Deployer(directory.resolve("operator"));
         String file = deployer.text(
-                "{bundles: ['%s'], required-filters: [%s]}".formatted(GuardBundle.filter(directory), GuardBundle.NAME));
+                "{bundles: ['%s'], required-filters: [%s], trial: 0s, samples: {put: forbidden/a, expect: refuse}}"
+                        .formatted(GuardBundle.filter(directory), GuardBundle.NAME));
         try (Cluster cluster = Cluster.of(
                 directory, Collections.nCopies(3, Server.Kind.QUOIN), member -> secure(deployer.trustedBy(member)))) {
             for (Server member : cluster.members()) {

@@ -29,6 +29,7 @@ final class KarafDeployTest {
                 configurations: {com.example.plugin: {colour: green}}
                 required-filters: [limits]
                 engine: mvstore
+                trial: 100ms
                 """.formatted(
                         BundleJar.write(directory, "com.example.unwanted", "Bundle-Name: Unwanted", Map.of())));
         try (KarafContainer karaf = KarafContainer.unpacked(directory);

@@ -13,6 +13,11 @@ public interface DeclaredServices {
     /** A component that provides the service. Its name is empty if only its bundle is known. */
     record DeclaredComponent(String bundle, String component) {}
 
+    /** Returns the symbolic name of a bundle. */
+    default String name(long bundleId) {
+        return "bundle-" + bundleId;
+    }
+
     /** Returns the providers that are declared and not bound. May block. */
     default List<DeclaredComponent> unboundProviders(Set<Long> bound) {
         return List.of();

@@ -1,6 +1,7 @@
 package dev.quoin.server.access.filter;
 
 import dev.quoin.api.deploy.DeploymentGate;
+import dev.quoin.api.trial.FilterTrial;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -9,23 +10,25 @@ import java.util.stream.Stream;
  * What the cluster's deployment demands of this member's filters, as the {@link DeploymentGate} last told.
  *
  * @param enforced whether the member has {@code --deploy-public-keys}, and not {@code --deploy-optional}
+ * @param changing the bundles whose filters see only samples
  */
-record DeploymentDemands(boolean enforced, String waitingFor, List<String> requiredFilters) {
+record DeploymentDemands(boolean enforced, String waitingFor, List<String> requiredFilters, List<String> changing) {
     /** Stands for the deployment's filters, which are not known while the member lacks the deployment. */
     static final FilterId GATE = new FilterId("dev.quoin.deploy", "");
 
     static final DeploymentDemands UNKNOWN = new DeploymentDemands(
-            false, "--deploy-public-keys is set, but the bundle deploy is not running", List.of());
+            false, "--deploy-public-keys is set, but the bundle deploy is not running", List.of(), List.of());
 
     DeploymentDemands enforcing(boolean now) {
-        return new DeploymentDemands(now, waitingFor, requiredFilters);
+        return new DeploymentDemands(now, waitingFor, requiredFilters, changing);
     }
 
     DeploymentDemands with(Map<String, ?> gate) {
         return new DeploymentDemands(
                 enforced,
                 String.valueOf(gate.get(DeploymentGate.WAITING_FOR)),
-                gate.get(DeploymentGate.REQUIRED_FILTERS) instanceof String[] names ? List.of(names) : List.of());
+                gate.get(DeploymentGate.REQUIRED_FILTERS) instanceof String[] names ? List.of(names) : List.of(),
+                gate.get(FilterTrial.CHANGING) instanceof String[] bundles ? List.of(bundles) : List.of());
     }
 
     boolean holdsRequests() {

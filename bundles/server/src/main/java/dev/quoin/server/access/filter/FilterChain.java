@@ -1,5 +1,6 @@
 package dev.quoin.server.access.filter;
 
+import com.google.protobuf.Message;
 import dev.quoin.api.deploy.DeploymentGate;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.metrics.Meters;
@@ -7,10 +8,14 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.server.access.filter.FilterTable.Link;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +50,12 @@ public final class FilterChain implements AutoCloseable {
                 "quoin_deployment_active",
                 "1 while the member runs bundles, configurations or required filters of a deployment.",
                 () -> deploymentActive ? 1 : 0);
+        meters.gauge(
+                "quoin_filter_failing",
+                "The number of request filters that have failed or timed out on a request in the last five minutes.",
+                () -> counters().stream()
+                        .filter(calls -> !calls.problem().isEmpty())
+                        .count());
         meters.gauge(
                 "quoin_filter_problems",
                 "The number of request filters that are missing or have calls that do not return.",
@@ -111,6 +122,22 @@ public final class FilterChain implements AutoCloseable {
         proceed(new Passage(this, request, reply, serve));
     }
 
+    /** Implements {@code FilterTrial.check}. */
+    public CompletableFuture<Optional<String>> checkSample(String method, Message request, String user) {
+        boolean root = user.isEmpty() || user.equals("root");
+        return exemptKeys.cover(request, root)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : new SampleReply(this, new ClientRequest(method, request, user, root, 0)).send();
+    }
+
+    /** Returns the counters of the filters that are registered and not idle. */
+    public List<CallCounter> counters() {
+        return table.links().stream()
+                .flatMap(link -> Stream.ofNullable(link.runner()))
+                .map(runner -> runner.calls)
+                .toList();
+    }
+
     @SuppressWarnings("ReferenceEquality") // the table makes a new list for each change
     void proceed(Passage passage) {
         List<Link> links = table.links();
@@ -119,7 +146,11 @@ public final class FilterChain implements AutoCloseable {
             if (passage.passed.contains(runner) || !link.selection().includes(passage.request)) {
                 continue;
             }
-            if (runner == null) {
+            if (passage.sample && link.changing() && runner == null) {
+                // This is an idle filter, or the deployment itself.
+                continue;
+            }
+            if (runner == null || (link.changing() && !passage.sample)) {
                 held.hold(passage, link.id().bundle(), () -> table.links() != links);
             } else {
                 runner.submit(passage);

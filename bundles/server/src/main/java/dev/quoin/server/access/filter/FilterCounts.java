@@ -17,6 +17,7 @@ final class FilterCounts {
     private final LongAdder nanos = new LongAdder();
     private final Counter callMeter;
     private final Counter refusalMeter;
+    private final Counter failureMeter;
     private final Histogram durations;
 
     FilterCounts(FilterId id, Meters meters) {
@@ -27,6 +28,10 @@ final class FilterCounts {
         refusalMeter = meters.counter(
                 "quoin_filter_refusals_total",
                 "The total number of requests that a filter refused, failed on, or did not answer in time.",
+                labels);
+        failureMeter = meters.counter(
+                "quoin_filter_failures_total",
+                "The total number of requests that a filter failed on, or did not answer in time.",
                 labels);
         durations = meters.histogram(
                 "quoin_filter_duration_seconds", "The duration of the calls of a request filter.", BOUNDS, labels);
@@ -40,6 +45,10 @@ final class FilterCounts {
     void returned(long afterNanos) {
         nanos.add(afterNanos);
         durations.observe(afterNanos / 1e9);
+    }
+
+    void failed() {
+        failureMeter.increment();
     }
 
     void refused() {

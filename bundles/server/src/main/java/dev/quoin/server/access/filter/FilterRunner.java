@@ -4,6 +4,7 @@ import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,6 +38,8 @@ final class FilterRunner implements AutoCloseable {
     private static final int WAITING_TICKS_MAX = 30;
     private static final int HUNG_TICKS_MIN = 30;
     private static final int WARNING_TICKS_MIN = 50;
+
+    final CallCounter calls;
 
     private final RequestFilter filter;
     private final String name;
@@ -78,7 +81,8 @@ final class FilterRunner implements AutoCloseable {
         }
     }
 
-    FilterRunner(RequestFilter filter, FilterCounts counts, MemberExecutors executors) {
+    FilterRunner(RequestFilter filter, String bundle, FilterCounts counts, MemberExecutors executors) {
+        this.calls = new CallCounter(CallCounter.Kind.FILTER, bundle);
         this.filter = filter;
         this.counts = counts;
         this.name = filter.getClass().getName();
@@ -194,6 +198,8 @@ final class FilterRunner implements AutoCloseable {
 
     /** Calls the filter, and returns what is to become of the request. */
     private Runnable ask(Passage passage) {
+        calls.count();
+        calls.enter();
         try {
             if (filter.defers(passage.request, Duration.ofMillis(passage.heldMillis))) {
                 return () -> passage.defer(this);
@@ -204,12 +210,18 @@ final class FilterRunner implements AutoCloseable {
                 passage.proceed();
             };
         } catch (MemberException refusal) {
-            return () -> refuse(passage, refusal);
+            return () -> {
+                passage.refused = true;
+                refuse(passage, refusal);
+            };
         } catch (Throwable failure) {
+            counts.failed();
+            calls.failed(failure);
             warn("a request filter failed; refused the request", failure);
             String text = "etcdserver: request filter " + name + " failed; see the member's log";
             return () -> refuse(passage, new MemberException(EtcdError.Code.INTERNAL, text));
         } finally {
+            calls.leave();
             // The request is served on this thread, and an interrupt would close the backend's files.
             Thread.interrupted();
         }
@@ -241,7 +253,11 @@ final class FilterRunner implements AutoCloseable {
             warn("a request filter is too slow; refused the request", null);
             MemberException refusal = new MemberException(
                     EtcdError.Code.UNAVAILABLE, "etcdserver: request filter " + name + " did not answer in time");
-            late.forEach(check -> refuse(check.passage, refusal));
+            for (Check check : late) {
+                counts.failed();
+                calls.failed("it did not answer in time");
+                refuse(check.passage, refusal);
+            }
         }
     }
 

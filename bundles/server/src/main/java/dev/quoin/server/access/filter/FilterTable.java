@@ -36,8 +36,11 @@ final class FilterTable implements AutoCloseable {
     private static final String COMPONENT_ID = "component.id";
     private static final long NO_COMPONENT = -1;
 
-    /** @param runner null while the filter is absent */
-    record Link(FilterId id, Selection selection, @Nullable FilterRunner runner) {}
+    /**
+     * @param runner null while the filter is absent
+     * @param changing whether a deployment is changing it, so that only samples go on
+     */
+    record Link(FilterId id, Selection selection, @Nullable FilterRunner runner, boolean changing) {}
 
     /** @param runner null while the filter is idle, so that it has no threads */
     private record Registered(
@@ -125,7 +128,7 @@ final class FilterTable implements AutoCloseable {
             FilterRunner runner = selection.idle() ? null : before;
             if (runner == null && !selection.idle()) {
                 FilterCounts counted = counts.computeIfAbsent(id, key -> new FilterCounts(key, meters));
-                runner = new FilterRunner(filter, counted, executors);
+                runner = new FilterRunner(filter, id.bundle(), counted, executors);
             }
             registered.put(service, new Registered(id, selection, component, runner));
             publish();
@@ -223,6 +226,10 @@ final class FilterTable implements AutoCloseable {
         return registered.values().stream().anyMatch(one -> one.id.bundle().equals(bundle));
     }
 
+    private boolean isChanging(FilterId id) {
+        return deployment.changing().contains(id.bundle());
+    }
+
     private boolean isRequired(FilterId id) {
         return deployment.addTo(required).stream().anyMatch(id::isOf);
     }
@@ -246,12 +253,12 @@ final class FilterTable implements AutoCloseable {
         registered.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
-                .filter(one -> !one.selection.idle())
-                .forEach(one -> all.add(new Link(one.id, one.selection, one.runner)));
-        absent.forEach(one -> all.add(new Link(one.id, one.selection, null)));
-        unseen().forEach(id -> all.add(new Link(id, Selection.ALL, null)));
+                .filter(one -> !one.selection.idle() || isChanging(one.id))
+                .forEach(one -> all.add(new Link(one.id, one.selection, one.runner, isChanging(one.id))));
+        absent.forEach(one -> all.add(new Link(one.id, one.selection, null, false)));
+        unseen().forEach(id -> all.add(new Link(id, Selection.ALL, null, false)));
         if (deployment.holdsRequests()) {
-            all.add(new Link(DeploymentDemands.GATE, Selection.ALL, null));
+            all.add(new Link(DeploymentDemands.GATE, Selection.ALL, null, true));
         }
         all.sort(
                 Comparator.comparingInt((Link link) -> link.selection.ranking()).reversed());

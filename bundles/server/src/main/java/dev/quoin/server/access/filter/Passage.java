@@ -17,6 +17,10 @@ final class Passage {
 
     /** For how long it has been held in all. */
     long heldMillis;
+    /** Whether it is a deployment's sample, which does not wait for that deployment. */
+    boolean sample;
+    /** Whether a filter has refused it, as opposed to having failed on it. */
+    boolean refused;
 
     private final FilterChain chain;
 

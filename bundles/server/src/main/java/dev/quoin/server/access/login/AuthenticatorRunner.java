@@ -4,6 +4,7 @@ import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.io.IOException;
 import java.time.Instant;
@@ -37,6 +38,7 @@ final class AuthenticatorRunner implements AutoCloseable {
 
     final long serviceId;
     final String name;
+    final CallCounter calls;
 
     private final Authenticator authenticator;
     private final MemberExecutors.Pool pool;
@@ -52,7 +54,8 @@ final class AuthenticatorRunner implements AutoCloseable {
 
     private record Call(CompletableFuture<Optional<Grant>> answer, long lastTick) {}
 
-    AuthenticatorRunner(Authenticator authenticator, long serviceId, MemberExecutors executors) {
+    AuthenticatorRunner(Authenticator authenticator, String bundle, long serviceId, MemberExecutors executors) {
+        this.calls = new CallCounter(CallCounter.Kind.AUTHENTICATOR, bundle);
         this.authenticator = authenticator;
         this.serviceId = serviceId;
         // The rest of a lambda's name differs between members.
@@ -69,6 +72,7 @@ final class AuthenticatorRunner implements AutoCloseable {
         if (closed) {
             fail(call, unavailable("has stopped"));
         } else if (allThreadsHang()) {
+            calls.failed("it did not answer in time");
             fail(call, unavailable("did not answer in time"));
         } else if (!pool.execute(() -> run(call))) {
             fail(call, closed ? unavailable("has stopped") : overflow());
@@ -89,6 +93,7 @@ final class AuthenticatorRunner implements AutoCloseable {
         try {
             grant = check(call, credentials);
         } catch (Throwable failure) {
+            calls.failed(failure);
             warn("an authenticator failed", failure);
             fail(call, unavailable("failed; see the member's log"));
             return;
@@ -100,6 +105,8 @@ final class AuthenticatorRunner implements AutoCloseable {
 
     private Optional<Grant> check(Call call, Credentials credentials) throws IOException {
         running.add(call);
+        calls.count();
+        calls.enter();
         try {
             Optional<Authentication> bearer = TokenForms.isBearer(credentials.secret())
                     ? authenticator.checkToken(credentials.secret())
@@ -112,6 +119,7 @@ final class AuthenticatorRunner implements AutoCloseable {
                             .map(accepted -> grant(accepted, Grant.SESSION));
         } finally {
             running.remove(call);
+            calls.leave();
             // The request is served on this thread, and an interrupt would close the backend's files.
             Thread.interrupted();
         }
@@ -129,6 +137,7 @@ final class AuthenticatorRunner implements AutoCloseable {
         long now = ticks.incrementAndGet();
         for (Call call : open.keySet()) {
             if (call.lastTick < now) {
+                calls.failed("it did not answer in time");
                 warn("an authenticator is too slow", null);
                 fail(call, unavailable("did not answer in time"));
             }

@@ -3,6 +3,7 @@ package dev.quoin.server.access.login;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.server.access.filter.DeclaredServices;
 import dev.quoin.server.access.filter.DeclaredServices.DeclaredComponent;
 import dev.quoin.server.concurrent.MemberExecutors;
@@ -66,11 +67,15 @@ public final class Authenticators implements AutoCloseable {
     }
 
     /** Adds an authenticator with the properties of its service, or takes the changed ranking of a known one. */
-    public synchronized void put(Authenticator authenticator, Map<String, ?> properties) {
+    public void put(Authenticator authenticator, Map<String, ?> properties) {
+        put(authenticator, properties.get("service.bundleid") instanceof Long id ? declared.name(id) : "", properties);
+    }
+
+    private synchronized void put(Authenticator authenticator, String bundle, Map<String, ?> properties) {
         long id = serviceId(properties);
         Ranked ranked = new Ranked(
                 properties.get("service.ranking") instanceof Integer ranking ? ranking : 0,
-                find(id).orElseGet(() -> new AuthenticatorRunner(authenticator, id, executors)),
+                find(id).orElseGet(() -> new AuthenticatorRunner(authenticator, bundle, id, executors)),
                 true);
         Stream<Ranked> others =
                 without(id).filter(each -> each.registered || !each.runner.name.equals(ranked.runner.name));
@@ -147,6 +152,14 @@ public final class Authenticators implements AutoCloseable {
             all.forEach(each -> states.put(each.runner.name, each.registered ? "active" : "waiting"));
         }
         return states;
+    }
+
+    /** Returns the counters of the registered authenticators. */
+    public List<CallCounter> counters() {
+        return all.stream()
+                .filter(Ranked::registered)
+                .map(each -> each.runner.calls)
+                .toList();
     }
 
     /** The error for credentials that an expected authenticator may accept. Clients try again after it. */

@@ -1,6 +1,7 @@
 package dev.quoin.server.access.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
@@ -9,10 +10,14 @@ import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.FilterTrial;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.fixture.FutureReply;
@@ -56,6 +61,52 @@ class FilterChainTest {
 
         assertRefused(send("alice", "Put", PUT), EtcdError.Code.OUT_OF_RANGE, "no");
         assertThat(asked).singleElement().asString().startsWith("quoin-filter");
+    }
+
+    @Test
+    void aFilterThatIsBeingChangedSeesOnlySamplesAndARefusalIsNoFailure() {
+        add(
+                request -> {
+                    if (request.user().equals("alice")) {
+                        throw new IllegalStateException("a client's value");
+                    }
+                    if (!request.isRoot()) {
+                        throw new MemberException(EtcdError.Code.INTERNAL, "no");
+                    }
+                },
+                Map.of());
+        CallCounter calls = chain.counters().get(0);
+        chain.putDeploymentGate(Map.of(FilterTrial.CHANGING, new String[] {calls.bundle()}));
+        var waiting = send("bob", "Put", PUT);
+
+        assertThat(chain.checkSample("Put", PUT, "").join()).isEmpty();
+        assertThat(chain.checkSample("Put", PUT, "bob").join()).contains("no");
+        assertThat(calls.problem()).isEmpty();
+        assertThatThrownBy(chain.checkSample("Put", PUT, "alice")::join).hasMessageContaining("failed");
+        assertThat(calls.problem()).contains("IllegalStateException").doesNotContain("a client's value");
+        assertThat(calls.requests()).isEqualTo(3);
+
+        chain.putDeploymentGate(Map.of());
+        assertRefused(waiting, EtcdError.Code.INTERNAL, "no");
+    }
+
+    @Test
+    void listsTheDeletionsOfBothBranchesAndOfNestedTransactions() {
+        DeleteRangeRequest first = DeleteRangeRequest.getDefaultInstance();
+        DeleteRangeRequest second =
+                DeleteRangeRequest.newBuilder().setPrevKv(true).build();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
+                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(first))
+                .addFailure(RequestOp.newBuilder()
+                        .setRequestTxn(TxnRequest.newBuilder()
+                                .addFailure(RequestOp.newBuilder().setRequestDeleteRange(second))))
+                .build();
+
+        assertThat(new ClientRequest("Txn", txn, "", true, 0).deletes()).containsExactly(first, second);
+        assertThat(new ClientRequest("DeleteRange", second, "", true, 0).deletes())
+                .containsExactly(second);
+        assertThat(new ClientRequest("Put", PUT, "", true, 0).deletes()).isEmpty();
     }
 
     @Test

@@ -54,7 +54,7 @@ class AuthenticatorRunnerTest {
     @Test
     void whileAllThreadsHangCallsFailAtOnceAndLaterSucceedAgain() {
         Credentials token = new Credentials(null, "token");
-        try (AuthenticatorRunner runner = new AuthenticatorRunner(hanging, 1, threadsWithManualTime)) {
+        try (AuthenticatorRunner runner = new AuthenticatorRunner(hanging, "a", 1, threadsWithManualTime)) {
             List<CompletableFuture<Optional<Grant>>> calls = Stream.generate(() -> runner.ask(token))
                     .limit(AuthenticatorRunner.THREADS + AuthenticatorRunner.WAITING_MAX)
                     .toList();

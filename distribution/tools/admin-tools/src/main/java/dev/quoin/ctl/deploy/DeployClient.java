@@ -29,30 +29,49 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Calls {@link DeployMethods}. All of them may be repeated, so a call that fails is tried again, on the next endpoint. */
 final class DeployClient implements AutoCloseable {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int CHUNKS_IN_FLIGHT = 8;
     private static final long PAUSE_MILLIS = 250;
+    /** A member answers a poll when its peers have, or have timed out. */
+    private static final Duration POLL_LIMIT = Duration.ofSeconds(20);
 
     private final Client client;
     private final Duration callLimit;
+    private final Duration pollLimit;
     private Duration patience = Duration.ofSeconds(5);
     private boolean answered;
+    private String cluster = "";
+    /** The members' own URLs, which are used once a rollout has ended or blocked the given endpoints. */
+    private List<String> otherUrls = List.of();
+
+    private boolean following;
 
     DeployClient(ClusterOptions options) throws CommandException {
         callLimit = options.commandTimeout().orElse(Duration.ofMinutes(1));
+        pollLimit = options.commandTimeout().orElse(POLL_LIMIT);
         client = options.connect();
     }
 
     /** Sets for how long calls are tried again. A rollout may restart the member that answers. */
     void retryFor(Duration time) {
         patience = time;
+        following = true;
     }
 
     ClusterReport status(boolean inspect) throws DeployException, InterruptedException {
-        return Json.read(call(DeployMethods.STATUS, new DeployMethods.StatusQuery(inspect)), ClusterReport.class);
+        ClusterReport report =
+                Json.read(call(DeployMethods.STATUS, new DeployMethods.StatusQuery(inspect)), ClusterReport.class);
+        if (!cluster.isEmpty() && !cluster.equals(report.cluster())) {
+            throw new DeployException("one of " + String.join(", ", client.endpoints()) + " belongs to the cluster "
+                    + report.cluster() + "; give the members of " + cluster + " in --endpoints");
+        }
+        cluster = report.cluster();
+        otherUrls = report.clientUrls();
+        return report;
     }
 
     /** Returns the hashes of the jars that must be uploaded. */
@@ -82,7 +101,8 @@ final class DeployClient implements AutoCloseable {
                 while (sent.size() > (data.isEmpty() ? 0 : CHUNKS_IN_FLIGHT - 1)) {
                     sent.remove().get();
                 }
-                sent.add(send(DeployMethods.UPLOAD, new DeployMethods.Chunk(jar.sha256(), offset, data).encode()));
+                sent.add(send(
+                        DeployMethods.UPLOAD, new DeployMethods.Chunk(jar.sha256(), offset, data).encode(), callLimit));
                 offset += data.size();
                 progress.accept(offset);
             } while (!data.isEmpty());
@@ -97,7 +117,12 @@ final class DeployClient implements AutoCloseable {
         long begun = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             try {
-                String answer = send(method, DeployMethods.message(request))
+                String answer = send(
+                                method,
+                                DeployMethods.message(request),
+                                following && request.equals(new DeployMethods.StatusQuery(false))
+                                        ? pollLimit
+                                        : callLimit)
                         .get()
                         .getValue()
                         .toStringUtf8();
@@ -115,7 +140,11 @@ final class DeployClient implements AutoCloseable {
                         };
                 if (!again) {
                     throw new DeployException(reason(status), e);
-                } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+                }
+                if (following && !untried) {
+                    addOtherMembers();
+                }
+                if (status.getCode() == Status.Code.UNIMPLEMENTED || following) {
                     client.switchEndpoint();
                 }
                 pause();
@@ -123,9 +152,27 @@ final class DeployClient implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<BytesValue> send(MethodDescriptor<BytesValue, BytesValue> method, BytesValue request) {
+    /** The added URLs get the scheme of the given ones, so that a password never travels without the TLS that was asked for. */
+    private void addOtherMembers() {
+        List<String> given = client.endpoints();
+        String first = given.get(0);
+        String scheme = first.matches("(https|unixs):.*") ? "https://" : first.startsWith("http:") ? "http://" : "";
+        List<String> all = Stream.concat(
+                        given.stream(),
+                        otherUrls.stream()
+                                .filter(url -> url.startsWith("http") && !first.startsWith("unix:"))
+                                .map(url -> url.replaceFirst("^https?://", scheme)))
+                .distinct()
+                .toList();
+        if (!all.equals(given)) {
+            client.setEndpoints(all);
+        }
+    }
+
+    private CompletableFuture<BytesValue> send(
+            MethodDescriptor<BytesValue, BytesValue> method, BytesValue request, Duration limit) {
         return client.call(
-                method, request, CallOptions.DEFAULT.withDeadlineAfter(callLimit.toMillis(), TimeUnit.MILLISECONDS));
+                method, request, CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     private String reason(Status status) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.deploy.format.DeployException;
-import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.SigningKeys;
 import dev.quoin.gocompat.file.AtomicFile;
 import dev.quoin.gocompat.os.FileModes;
@@ -113,7 +112,7 @@ public final class DeployCommand {
             @Parameters(
                             paramLabel = "FILE",
                             description =
-                                    "YAML file with the fields bundles, configurations, required-filters and engine.")
+                                    "YAML file with the fields bundles, configurations, required-filters, engine, trial and samples.")
                     Path path,
             @Mixin RolloutOptions options,
             @Mixin ClusterOptions cluster)
@@ -128,13 +127,20 @@ public final class DeployCommand {
 
     @Command(
             name = "rollback",
-            description = "Returns to what ran before the last deployment, also while that is being rolled out.",
+            description =
+                    "Returns to the last deployment that differed, also during a rollout. It needs only a quorum.",
             mixinStandardHelpOptions = true)
-    void rollback(@Mixin RolloutOptions options, @Mixin ClusterOptions cluster)
+    void rollback(
+            @Option(
+                            names = "--skip-failed",
+                            description = "After a failed deployment, take back the one before it, which is in force.")
+                    boolean skipFailed,
+            @Mixin RolloutOptions options,
+            @Mixin ClusterOptions cluster)
             throws IOException, CommandException, DeployException, InterruptedException {
         PrivateKey key = SigningKeys.privateKey(options.signingKey);
         try (DeployClient client = new DeployClient(cluster)) {
-            new RolloutRun(client, options, key, progress()).rollback();
+            new RolloutRun(client, options, key, progress()).rollback(skipFailed);
             printResult(client);
         }
     }
@@ -144,7 +150,9 @@ public final class DeployCommand {
             description = "Shows the deployment, and each member's progress and differences.",
             mixinStandardHelpOptions = true)
     int status(
-            @Option(names = "--check", description = "Exit with 1 unless every member runs what is in force.")
+            @Option(
+                            names = "--check",
+                            description = "Exit with 1 unless every member runs what is in force, and no plugin fails.")
                     boolean check,
             @Mixin ClusterOptions cluster)
             throws CommandException, DeployException, InterruptedException {
@@ -155,11 +163,7 @@ public final class DeployCommand {
             } else {
                 status.print(out());
             }
-            return !check
-                            || (status.isConverged()
-                                    && status.report().members().stream().allMatch(Peer::follows))
-                    ? 0
-                    : 1;
+            return !check || status.isHealthy() ? 0 : 1;
         }
     }
 

@@ -5,7 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.format.Setting;
+import dev.quoin.deploy.format.Trial;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -17,11 +21,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -39,10 +45,10 @@ import org.yaml.snakeyaml.nodes.Tag;
  * @param cluster the cluster for which the file is meant, or the empty string for any
  * @param jars the path of each bundle's jar by its hash
  */
-record DeploymentFile(String cluster, Content content, Map<String, Path> jars) {
+record DeploymentFile(String cluster, Content content, Map<String, Path> jars, Trial trial) {
     private static final int BYTES_MAX = 1 << 20;
-    private static final List<String> FIELDS =
-            List.of("bundles", "configurations", "required-filters", "engine", "cluster");
+    private static final List<String> FIELDS = List.of(
+            "bundles", "configurations", "required-filters", "engine", "cluster", "trial", "step-timeout", "samples");
     /** Matches the blanks that belong to a line's syntax: at its beginning, around its first colon, and at its end. */
     private static final Pattern SYNTAX = Pattern.compile("(?m)^[\\h-]*+(?:[^\\n:\"']*+:\\h*+)?|(?<!\\h)\\h++(?=#|$)");
 
@@ -86,7 +92,63 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars) {
         List<String> required = List.copyOf(new TreeSet<>(texts(fields.get("required-filters"), "a required filter")));
         Content content = new Content(bundles, configurations, required, text(fields.get("engine"), "engine"));
         content.validate();
-        return new DeploymentFile(text(fields.get("cluster"), "cluster"), content, jars);
+        return new DeploymentFile(text(fields.get("cluster"), "cluster"), content, jars, trial(fields));
+    }
+
+    private static Trial trial(Map<String, Node> fields) throws DeployException {
+        List<Sample> samples = new ArrayList<>();
+        for (Node item : sequence(fields.get("samples"))) {
+            samples.add(sample(item));
+        }
+        Trial trial = new Trial(
+                millis(fields, "trial", Trial.DEFAULT.millis()),
+                millis(fields, "step-timeout", Trial.DEFAULT.stepMillis()),
+                samples);
+        trial.validate();
+        return trial;
+    }
+
+    private static long millis(Map<String, Node> fields, String name, long absent) throws DeployException {
+        Node node = fields.get(name);
+        if (node == null) {
+            return absent;
+        }
+        try {
+            return GoDuration.parse(text(node, name)).toMillis();
+        } catch (FlagValueException e) {
+            throw at(node, name + " must be a duration with its unit, such as 30s or 2m");
+        }
+    }
+
+    private static Sample sample(Node item) throws DeployException {
+        Map<String, Node> fields =
+                mapping(item, "a sample", List.of("put", "get", "del", "value", "prefix", "user", "expect"));
+        List<Sample.Method> methods = Stream.of(Sample.Method.values())
+                .filter(method -> fields.containsKey(method.name()))
+                .toList();
+        String expect = text(fields.get("expect"), "expect");
+        String prefix = text(fields.get("prefix"), "prefix").toLowerCase(Locale.ROOT);
+        if (methods.size() != 1) {
+            throw at(item, "a sample needs exactly one of 'put', 'get' and 'del', with its key");
+        } else if (!expect.matches("pass|refuse")) {
+            throw at(item, "a sample needs 'expect: pass' or 'expect: refuse'");
+        } else if (!prefix.matches("|true|false")) {
+            throw at(item, "prefix must be true or false");
+        }
+        Sample.Method method = methods.get(0);
+        String key = text(fields.get(method.name()), "a sample's key");
+        if (fields.containsKey(method == Sample.Method.PUT ? "prefix" : "value")) {
+            throw at(item, "only 'put' takes a value, and only 'get' and 'del' take a prefix");
+        } else if (key.isEmpty() && !prefix.equals("true")) {
+            throw at(item, "a sample's key may be empty only with 'prefix: true'");
+        }
+        return new Sample(
+                method,
+                key,
+                text(fields.get("value"), "value"),
+                prefix.equals("true"),
+                text(fields.get("user"), "user"),
+                expect.equals("refuse"));
     }
 
     private static String decode(byte[] bytes) throws DeployException {

@@ -14,27 +14,37 @@ import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
+import dev.quoin.deploy.format.Trial;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.PrivateKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One run of {@code apply} or {@code rollback}: it signs a document, has every member check it, publishes it and follows the rollout. */
 final class RolloutRun {
+    /** The time for which a rollback waits for a check that makes no progress. */
+    private static final Duration ROLLBACK_CHECK_LIMIT = Duration.ofSeconds(10);
+
     private final DeployClient client;
     private final RolloutOptions options;
     private final PrivateKey key;
     private final PrintWriter out;
     private final Map<String, String> shown = new HashMap<>();
+    /** The IDs of the members that have answered since they began to return. A return does not wait for the others. */
+    private final Set<String> returning = new HashSet<>();
+
     private long lastProgress = System.nanoTime();
 
     RolloutRun(DeployClient client, RolloutOptions options, PrivateKey key, PrintWriter out) {
@@ -45,7 +55,12 @@ final class RolloutRun {
     }
 
     void apply(DeploymentFile file) throws DeployException, IOException, InterruptedException {
+        file.jars().values().stream()
+                .sorted()
+                .flatMap(jar -> MissingImports.of(jar).stream())
+                .forEach(line -> say("Warning: " + line + "."));
         ClusterReport report = client.status(true);
+        NextDeployment next = new NextDeployment(report, key);
         if (!file.cluster().isEmpty() && !file.cluster().equals(report.cluster())) {
             throw new DeployException("the file is for the cluster " + file.cluster() + ", but the endpoints belong to "
                     + report.cluster());
@@ -56,22 +71,27 @@ final class RolloutRun {
                 .withBundles(file.content().bundles().stream()
                         .map(bundle -> bundle.replacing(originals(bundle, inForce, report)))
                         .toList());
-        boolean same = content.equals(inForce)
-                && current.cluster().equals(report.cluster())
-                && SignedDeployment.sign(report.signed().document(), key).equals(report.signed());
+        boolean same = content.equals(inForce) && current.cluster().equals(report.cluster()) && next.isOwn();
         if (same && report.outcome() == Outcome.ROLLING && !options.dryRun) {
             say("Deployment " + current.serial() + " is this file, and is being rolled out.");
             follow(report.signed());
             return;
         }
         report.requireNoRollout();
-        requireAllMembers(report);
-        if (same && new StatusText(report).isConverged()) {
+        requireAllMembers(report, options.allowPartial);
+        boolean checked = file.trial().samples().isEmpty()
+                || (report.outcome() == Outcome.COMPLETE
+                        && current.trial().samples().containsAll(file.trial().samples()));
+        if (same && checked && new StatusText(report).isConverged()) {
             say("Nothing to change: the members run this file.");
             sayNotes(report);
             return;
         }
-        roll(report, next(report, Deployment.Purpose.APPLY, content, inForce), file.jars());
+        report.members().stream()
+                .filter(member -> member.follows() && !member.progress().makesTrials())
+                .forEach(member -> say("Warning: " + member.name()
+                        + " reports no trial, because it or the answering member is Quoin 1.1.0."));
+        roll(report, next.applying(content, file.trial()), file.jars());
     }
 
     /** A jar that is deployed already stays tied to the same originals, so that it remains set aside after an upgrade. */
@@ -88,71 +108,33 @@ final class RolloutRun {
                         .toList());
     }
 
-    void rollback() throws DeployException, IOException, InterruptedException {
+    void rollback(boolean skipFailed) throws DeployException, IOException, InterruptedException {
         ClusterReport report = client.status(true);
         Deployment current = report.signed().read();
         if (current.serial() == 0 || !current.cluster().equals(report.cluster())) {
             throw new DeployException("the cluster has no deployment of its own to roll back");
-        } else if (report.outcome() == Outcome.FAILED) {
-            throw new DeployException("deployment " + current.serial()
-                    + " failed, so the members roll it back by themselves; to go further back, apply an earlier file");
+        } else if (report.outcome() == Outcome.FAILED && !skipFailed) {
+            throw new DeployException(
+                    "deployment " + current.serial()
+                            + " failed, so the members roll it back by themselves; --skip-failed also takes back the one before it");
         } else if (report.outcome() == Outcome.ROLLING
                 && current.purpose() == Deployment.Purpose.ROLLBACK
-                && !options.dryRun) {
+                && !options.dryRun
+                && !options.allowPartial) {
             say("Deployment " + current.serial() + " is a rollback, and is being rolled out.");
             follow(report.signed());
             return;
         }
-        requireAllMembers(report);
-        Content earlier = current.previous();
-        if (earlier.engine().isEmpty()
-                && !current.content().engine().isEmpty()
-                && !current.content().engine().equals(current.previousEngine())) {
-            earlier = earlier.withEngine(current.previousEngine());
-        }
-        if (earlier.equals(current.content()) && report.outcome() == Outcome.COMPLETE) {
-            throw new DeployException("deployment " + current.serial()
-                    + " repeats the one before it; to go further back, apply an earlier file");
-        }
-        roll(
-                report,
-                next(
-                        report,
-                        Deployment.Purpose.ROLLBACK,
-                        earlier,
-                        report.outcome() == Outcome.ROLLING ? current.previous() : current.content()),
-                Map.of());
+        requireAllMembers(report, true);
+        roll(report, new NextDeployment(report, key).rollingBack(), Map.of());
     }
 
-    private static Deployment next(ClusterReport report, Deployment.Purpose purpose, Content content, Content previous)
-            throws DeployException {
-        content.validate();
-        List<String> engines = report.inspections().values().stream()
-                .map(Inspection::engine)
-                .distinct()
-                .toList();
-        List<String> members =
-                report.members().stream().filter(Peer::follows).map(Peer::id).toList();
-        if (!report.inspections().keySet().containsAll(members) || engines.contains("")) {
-            throw new DeployException("a member cannot tell what it runs; see 'quoin deploy status', and try again");
-        }
-        return new Deployment(
-                Deployment.FORMAT,
-                purpose,
-                report.cluster(),
-                report.nextSerial(),
-                content,
-                previous,
-                engines.size() == 1 ? engines.get(0) : "",
-                members);
-    }
-
-    private void requireAllMembers(ClusterReport report) throws DeployException {
+    private void requireAllMembers(ClusterReport report, boolean onlyWarn) throws DeployException {
         List<String> absent = report.members().stream()
                 .filter(member -> !member.follows())
                 .map(member -> member.name() + " " + StatusText.state(member))
                 .toList();
-        if (!absent.isEmpty() && !options.allowPartial) {
+        if (!absent.isEmpty() && !onlyWarn) {
             throw new DeployException(
                     String.join("; ", absent) + ". Nothing was changed; --allow-partial deploys to the other members");
         }
@@ -172,7 +154,7 @@ final class RolloutRun {
                         bytes -> show("Uploading " + bundle.label(), 10 * (10 * bytes / bundle.size()) + " %"));
             }
         }
-        check(report, trial);
+        check(report, trial, deployment.purpose() == Deployment.Purpose.ROLLBACK);
         if (report.members().stream().filter(member -> !member.learner()).count() < 3) {
             say("With fewer than three voting members, requests wait while an update restarts a member.");
         }
@@ -187,7 +169,8 @@ final class RolloutRun {
         follow(signed);
     }
 
-    private void check(ClusterReport report, SignedDeployment trial) throws DeployException, InterruptedException {
+    private void check(ClusterReport report, SignedDeployment trial, boolean rollback)
+            throws DeployException, InterruptedException {
         DeployMethods.CheckQuery query =
                 new DeployMethods.CheckQuery(UUID.randomUUID().toString(), trial);
         say("Checking deployment " + trial.read().serial() + " on the members of the cluster " + report.cluster()
@@ -200,6 +183,9 @@ final class RolloutRun {
                     show(member.name(), String.join("; ", check.lines()));
                 }
             }
+            if (rollback && System.nanoTime() - lastProgress > ROLLBACK_CHECK_LIMIT.toNanos()) {
+                break;
+            }
             pause("nothing was changed");
             checks = client.check(query);
         }
@@ -211,7 +197,7 @@ final class RolloutRun {
         }
         List<String> refusals = new ArrayList<>();
         names.forEach((check, members) -> {
-            if (check.state() == Check.State.REFUSED) {
+            if (check.state() != Check.State.PASSED) {
                 refusals.add(String.join(", ", members) + ": " + String.join("; ", check.lines()));
             } else {
                 say((check.lines().isEmpty() ? "No changes on " : "Changes on ")
@@ -220,7 +206,10 @@ final class RolloutRun {
                 check.lines().forEach(line -> say("  " + line));
             }
         });
-        if (!refusals.isEmpty()) {
+        if (rollback && refusals.size() < names.size()) {
+            // The way back does not depend on the member that the plugin has broken.
+            refusals.forEach(line -> say("Warning: " + line));
+        } else if (!refusals.isEmpty()) {
             throw new DeployException("the check failed, and nothing was changed:\n  " + String.join("\n  ", refusals));
         }
     }
@@ -239,7 +228,9 @@ final class RolloutRun {
                     }
                 }
                 if (hasEnded(report, serial)) {
-                    sayNotes(client.status(true));
+                    if (report.members().stream().allMatch(Peer::isUp)) {
+                        sayNotes(client.status(true));
+                    }
                     return;
                 }
             } else if (report.signed().read().serial() >= serial) {
@@ -253,13 +244,21 @@ final class RolloutRun {
     /** Returns true if the members run the deployment, and throws if the rollout has ended otherwise. */
     private boolean hasEnded(ClusterReport report, long serial) throws DeployException {
         StatusText status = new StatusText(report);
+        Deployment deployment = report.signed().read();
+        boolean returns = deployment.isReturn(report.outcome());
+        report.members().stream()
+                .filter(member -> returns && member.follows())
+                .forEach(member -> returning.add(member.id()));
+        boolean partial = options.allowPartial || deployment.purpose() == Deployment.Purpose.ROLLBACK;
         List<Peer> behind = report.members().stream()
-                .filter(member -> !status.isSettled(member) && (member.follows() || !options.allowPartial))
+                .filter(member -> !status.isSettled(member) && (member.follows() || !partial))
                 .toList();
         if (report.outcome() == Outcome.FAILED) {
             show("Rolling back", report.failure());
         }
-        if (report.outcome() == Outcome.ROLLING || behind.stream().anyMatch(RolloutRun::mayCatchUp)) {
+        if (report.outcome() == Outcome.ROLLING
+                || behind.stream()
+                        .anyMatch(member -> mayCatchUp(member) && (!returns || returning.contains(member.id())))) {
             return false;
         }
         String rest = behind.stream()
@@ -272,17 +271,41 @@ final class RolloutRun {
             throw new DeployException(
                     "deployment " + serial + " is in force, but these members are not known to run it:" + rest);
         }
+        sayRequests(report, deployment.trial());
         say("Deployment " + serial + " runs on "
                 + report.members().stream().filter(status::isSettled).count() + " of "
                 + report.members().size() + " members.");
         return true;
     }
 
+    private void sayRequests(ClusterReport report, Trial trial) {
+        List<Peer> tried = report.members().stream()
+                .filter(member ->
+                        member.progress().makesTrials() && member.progress().requests() >= 0)
+                .toList();
+        long requests =
+                tried.stream().mapToLong(member -> member.progress().requests()).sum();
+        if (!tried.isEmpty()) {
+            say("The new code has seen " + requests + " requests in its trials"
+                    + tried.stream()
+                            .map(member ->
+                                    member.name() + ": " + member.progress().requests())
+                            .collect(Collectors.joining(", ", " (", ")"))
+                    + (trial.samples().isEmpty()
+                            ? "."
+                            : ", and " + trial.samples().size() + " samples in each."));
+            if (requests == 0 && trial.samples().isEmpty()) {
+                say("Warning: no request has tested it. The file's 'samples' check the filters of an idle cluster.");
+            }
+        }
+    }
+
     private void sayNotes(ClusterReport report) {
         for (Peer member : report.members()) {
             Inspection inspection = report.inspections().get(member.id());
             if (inspection != null) {
-                inspection.notes().forEach(note -> say("Warning: " + member.name() + ": " + note));
+                Stream.concat(inspection.failures().stream(), inspection.notes().stream())
+                        .forEach(note -> say("Warning: " + member.name() + ": " + note));
             }
         }
     }

@@ -44,9 +44,18 @@ record StatusText(ClusterReport report) {
     /** Returns whether applying the deployment again would find nothing to repair on the members that follow it. */
     boolean isConverged() {
         return report.keyProblem().isEmpty()
+                && report.verified() != ClusterReport.Verified.NO
                 && report.members().stream().filter(Peer::follows).allMatch(this::isSettled)
                 && report.inspections().values().stream()
                         .allMatch(inspection -> inspection.differences().isEmpty());
+    }
+
+    /** Returns whether every member runs what is in force, and none of their plugins fails. */
+    boolean isHealthy() {
+        return isConverged()
+                && report.members().stream().allMatch(Peer::follows)
+                && report.inspections().values().stream()
+                        .allMatch(inspection -> inspection.failures().isEmpty());
     }
 
     void print(PrintWriter out) throws DeployException {
@@ -72,19 +81,23 @@ record StatusText(ClusterReport report) {
         TextTable table = new TextTable("MEMBER", "ID", "DEPLOYMENT", "ENGINE", "STATE");
         List<String> remarks = new ArrayList<>();
         for (Peer member : report.members()) {
-            Inspection inspection =
-                    report.inspections().getOrDefault(member.id(), new Inspection("-", Map.of(), List.of(), List.of()));
+            Inspection inspection = report.inspections()
+                    .getOrDefault(member.id(), new Inspection("-", Map.of(), List.of(), List.of(), List.of()));
             table.row(
                     Commands.printable(member.name()),
                     member.id(),
                     member.follows() ? Long.toString(member.progress().serial()) : "-",
                     inspection.engine(),
                     state(member));
-            Stream.concat(inspection.differences().stream(), inspection.notes().stream())
+            Stream.of(inspection.failures(), inspection.differences(), inspection.notes())
+                    .flatMap(List::stream)
                     .forEach(line -> remarks.add(member.name() + ": " + line));
         }
         if (!report.keyProblem().isEmpty()) {
-            remarks.add(report.keyProblem() + "; 'quoin deploy apply' writes it again");
+            remarks.add(report.keyProblem() + "; unless the members restore it, 'quoin deploy apply' writes it again");
+        }
+        if (report.verified() == ClusterReport.Verified.NO) {
+            remarks.add("the answering member cannot verify the deployment's signature; apply the current file again");
         }
         out.println();
         out.print(table);

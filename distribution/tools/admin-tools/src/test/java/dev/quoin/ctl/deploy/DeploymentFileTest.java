@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.format.Setting;
+import dev.quoin.deploy.format.Trial;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
@@ -106,5 +108,25 @@ final class DeploymentFileTest {
     @Seeded(count = 200)
     void aDamagedFileIsReadOrRefused(long seed) {
         Fuzz.accepts(Fuzz.mutate(new Random(seed), TEXT.getBytes(UTF_8)), DeployException.class, this::parse);
+    }
+
+    @Test
+    void readsTheTrialAndItsSamples() throws DeployException {
+        String text =
+                "{trial: 1m, step-timeout: 5s, samples: [{put: /a, value: 1.10, expect: pass}, {del: '', prefix: true, user: bob, expect: refuse}]}";
+        assertThat(DeploymentFile.parse(text.getBytes(UTF_8), directory).trial())
+                .isEqualTo(new Trial(
+                        60_000,
+                        5_000,
+                        List.of(
+                                new Sample(Sample.Method.PUT, "/a", "1.10", false, "", false),
+                                new Sample(Sample.Method.DEL, "", "", true, "bob", true))));
+        refuses("trial: 10", "line 1: trial must be a duration");
+        refuses("trial: -1s", "from 0s to 1h");
+        refuses("step-timeout: 0s", "from 1s to 1h");
+        refuses("samples: {put: a}", "expect: pass");
+        refuses("samples: {put: a, get: a, expect: pass}", "exactly one of");
+        refuses("samples: {get: a, value: b, expect: pass}", "only 'put' takes a value");
+        refuses("samples: [" + "{get: a, expect: pass},".repeat(101) + "]", "100 samples");
     }
 }

@@ -1,0 +1,24 @@
+package dev.quoin.api.trial;
+
+import com.google.protobuf.Message;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** A service of {@code server} that takes sample requests through the request filters. It is thread-safe, and does not block. */
+@ProviderType
+public interface FilterTrial {
+    /**
+     * A property of the service {@code DeploymentGate}, {@code String[]}: the bundles that are being changed. Their filters see only
+     * samples, and the clients' requests wait for them.
+     */
+    String CHANGING = "quoin.deploy.changing";
+
+    /**
+     * Asks the filters about a request, and does not execute it.
+     *
+     * @param user the caller's name; the empty string and {@code root} have the root role
+     * @return a future of a filter's refusal, or of empty if the request passes; it fails if a filter fails or does not answer
+     */
+    CompletableFuture<Optional<String>> check(String method, Message request, String user);
+}

@@ -1,0 +1,93 @@
+package dev.quoin.backend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.MoveCanceledException;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.backend.migration.Migration;
+import dev.quoin.env.LocalDisk;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A new engine serves while the old one stays complete. */
+class EngineTrialTest extends ThreeEngines {
+    private final ActiveStore active = active(new LocalDisk(), "");
+
+    private Migration onTrial(StateStore store) throws Exception {
+        Transactions.append(store, 1);
+        Migration move = active.switchTo("other", null, Migration.Trial.of(Duration.ofHours(1)), progress -> {});
+        await().until(() -> store.engine().equals("other"));
+        Transactions.append(store, 2);
+        int syncs = xodus.syncs.get();
+        store.commit(Durability.SYNCED);
+        assertThat(xodus.syncs.get()).isGreaterThan(syncs);
+        assertThat(root.resolve("backend/active")).content().contains("xodus-1");
+        return move;
+    }
+
+    @Test
+    void anEngineThatFailsIsDroppedAndNoWriteFails() throws Exception {
+        try (StateStore store = active.open(root)) {
+            Migration move = onTrial(store);
+            other.trouble = () -> {
+                throw new NoClassDefFoundError("a/B");
+            };
+            Transactions.append(store, 3);
+            store.commit(Durability.SYNCED);
+
+            assertThatThrownBy(move::await)
+                    .hasMessageContaining("failed in its trial")
+                    .hasMessageContaining("a/B");
+            assertThat(store.engine()).isEqualTo("xodus");
+            assertThat(Transactions.lastOf(store)).isEqualTo(3);
+            Transactions.awaitFiles(root, "active", "xodus-1");
+        }
+    }
+
+    @Test
+    void aStoreThatClosesDuringTheTrialOpensWholeOnTheOldEngine() throws Exception {
+        try (StateStore store = active.open(root)) {
+            onTrial(store);
+        }
+        assertThat(other.open).hasValue(0);
+        try (StateStore store = active.open(root)) {
+            assertThat(store.engine()).isEqualTo("xodus");
+            assertThat(Transactions.lastOf(store)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aCopyThatIsStillReadIsNotOverwritten() throws Exception {
+        try (StateStore store = active.open(root)) {
+            Migration move = onTrial(store);
+            try (BackendSnapshot pinned = store.pin()) {
+                move.cancel();
+                assertThatThrownBy(move::await).isInstanceOf(MoveCanceledException.class);
+                assertThatThrownBy(active.switchTo("other", null, progress -> {})::await)
+                        .hasMessageContaining("still open");
+                assertThat(pinned.count(Bucket.KEY)).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void anEngineThatPassesKeepsEveryWrite() throws Exception {
+        long last = 0;
+        try (StateStore store = active.open(root)) {
+            Migration move = active.switchTo("other", null, Migration.Trial.of(Duration.ofMillis(200)), progress -> {});
+            while (!move.await(1_000_000)) {
+                Transactions.append(store, ++last);
+            }
+            Transactions.awaitFiles(root, "active", "other-2");
+        }
+        try (StateStore store = active.open(root)) {
+            assertThat(store.engine()).isEqualTo("other");
+            assertThat(Transactions.lastOf(store)).isEqualTo(last);
+        }
+    }
+}

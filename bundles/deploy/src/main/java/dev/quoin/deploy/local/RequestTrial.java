@@ -1,0 +1,107 @@
+package dev.quoin.deploy.local;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.CallCounters;
+import dev.quoin.api.trial.CallWatch;
+import dev.quoin.api.trial.FilterTrial;
+import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.api.trial.Secrets;
+import dev.quoin.deploy.format.DeployException;
+import dev.quoin.deploy.format.Sample;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+/** Tries new code on a deployment's samples, and on the clients' requests. */
+record RequestTrial(BundleContext context, Services services) implements CallCounters {
+    private static final long POLL_MILLIS = 50;
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    @Override
+    public List<CallCounter> counters() {
+        return services.guards().map(GuardedChanges::counters).orElse(List.of());
+    }
+
+    void check(Sample sample) throws DeployException {
+        ServiceReference<FilterTrial> reference = context.getServiceReference(FilterTrial.class);
+        FilterTrial filters = reference == null ? null : context.getService(reference);
+        if (filters == null) {
+            throw new DeployException("cannot check the samples, because the member is not running");
+        }
+        CallWatch watch =
+                new CallWatch(this, counters().stream().map(CallCounter::bundle).toList());
+        try {
+            Message request = request(sample);
+            String method = request.getDescriptorForType().getName().replace("Request", "");
+            Optional<String> refusal =
+                    services.await(filters.check(method, request, sample.user()), services.stepTimeout);
+            if (refusal.isPresent() != sample.refused()) {
+                throw new DeployException(sample.describe()
+                        + refusal.map(text -> " must pass, but was refused: " + Secrets.mask(text))
+                                .orElse(" must be refused, but passed"));
+            }
+        } catch (IOException e) {
+            throw new DeployException(
+                    sample.describe() + " failed: " + (watch.failure().isEmpty() ? e.getMessage() : watch.failure()),
+                    e);
+        } finally {
+            context.ungetService(reference);
+        }
+    }
+
+    private static Message request(Sample sample) {
+        ByteString key = ByteString.copyFromUtf8(sample.key());
+        ByteString end = ByteString.EMPTY;
+        if (sample.prefix() && key.isEmpty()) {
+            key = ByteString.copyFrom(new byte[1]);
+            end = key;
+        } else if (sample.prefix()) {
+            // No byte of UTF-8 is 0xff.
+            byte[] next = key.toByteArray();
+            next[next.length - 1]++;
+            end = ByteString.copyFrom(next);
+        }
+        return switch (sample.method()) {
+            case PUT ->
+                PutRequest.newBuilder()
+                        .setKey(key)
+                        .setValue(ByteString.copyFromUtf8(sample.value()))
+                        .build();
+            case GET -> RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
+            case DEL ->
+                DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
+        };
+    }
+
+    /** Returns the number of requests, unless the watch finds a failure within the time. */
+    long follow(CallWatch watch, Duration time, BooleanSupplier abandoned, Consumer<String> progress)
+            throws DeployException {
+        long nextReport = System.nanoTime();
+        long end = nextReport + time.toNanos();
+        while (true) {
+            boolean over = watch.isOver(end);
+            String failure = abandoned.getAsBoolean() ? "the trial was abandoned" : watch.failure();
+            if (!failure.isEmpty()) {
+                throw new DeployException(failure);
+            } else if (over) {
+                return watch.requests();
+            } else if (System.nanoTime() - nextReport >= 0 && end - nextReport > 0) {
+                progress.accept(TimeUnit.NANOSECONDS.toSeconds(end - nextReport) + " s left, " + watch.requests()
+                        + " requests so far");
+                nextReport += REPORT_NANOS;
+            }
+            services.pause(POLL_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quoin.deploy.plan;
+
+import dev.quoin.deploy.format.Deployment;
+import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.Progress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Remembers what one member has heard from the others, in order to tell which of them fell silent in its turn. One thread uses it. */
+public final class TurnWatch {
+    /**
+     * What has become of the members whose turn it was.
+     *
+     * @param returning whether the members are going back to code that has served before
+     * @param silent the IDs of those that stopped answering in their turn
+     * @param failure why the rollout fails because of one of them, or the empty string
+     * @param deaf the IDs of those that answer, but have not learned of the return in time
+     */
+    public record Findings(boolean returning, Set<String> silent, String failure, Set<String> deaf) {
+        public static final Findings NONE = new Findings(false, Set.of(), "", Set.of());
+    }
+
+    private final Map<String, Peer> heard = new HashMap<>();
+    private final Map<String, Long> silentSince = new HashMap<>();
+    private String digest = "";
+    private boolean failed;
+    private long began;
+
+    /** Takes the answers of one round of requests, at a time in milliseconds. */
+    public Findings observe(Peer self, List<Peer> others, Rollout rollout, Deployment deployment, long now) {
+        Progress own = self.progress();
+        if (!own.digest().equals(digest) || failed != (own.outcome() == Outcome.FAILED)) {
+            digest = own.digest();
+            failed = own.outcome() == Outcome.FAILED;
+            began = now;
+            heard.clear();
+            silentSince.clear();
+        }
+        long limit = deployment.trial().stepMillis();
+        String failure = "";
+        for (String id : deployment.members()) {
+            Peer peer = others.stream()
+                    .filter(other -> other.id().equals(id))
+                    .findFirst()
+                    .orElse(null);
+            if (peer != null && peer.follows()) {
+                heard.put(id, peer);
+                silentSince.remove(id);
+            } else if (!id.equals(self.id()) && (silentSince.containsKey(id) || hadTurn(id, rollout))) {
+                long since = silentSince.computeIfAbsent(id, key -> now);
+                if (peer == null) {
+                    failure = Optional.ofNullable(heard.get(id)).map(Peer::name).orElse(id)
+                            + ": it was removed from the cluster in its turn";
+                } else if (now - since >= limit) {
+                    failure = peer.name() + ": it stopped answering in its turn" + lastStep(id)
+                            + "; the new code may have ended or blocked it, so see its log and restart it";
+                }
+            }
+        }
+        boolean returning = deployment.isReturn(own.outcome());
+        Set<String> deaf = others.stream()
+                .filter(other -> returning
+                        && now - began > 2 * limit
+                        && other.progress().phase() == Progress.Phase.CHANGING
+                        && !other.progress().makesTrials())
+                .filter(other -> !other.progress().digest().equals(digest))
+                .map(Peer::id)
+                .collect(Collectors.toSet());
+        return new Findings(
+                returning,
+                Set.copyOf(silentSince.keySet()),
+                own.outcome() == Outcome.ROLLING && !returning ? failure : "",
+                deaf);
+    }
+
+    /** A learner's turn is the first, and is not in the key. After a failure the key may still name the member that caused it. */
+    private boolean hadTurn(String id, Rollout rollout) {
+        boolean named = rollout.digest().equals(digest) && rollout.turn().equals(id);
+        Peer last = heard.get(id);
+        if (last == null) {
+            return named && !failed;
+        }
+        Progress theirs = last.progress();
+        boolean informed = theirs.digest().equals(digest) && failed == (theirs.outcome() == Outcome.FAILED);
+        return (informed && theirs.phase() != Progress.Phase.PENDING)
+                ? theirs.phase() == Progress.Phase.CHANGING || theirs.stuck()
+                : named || (last.learner() && !failed);
+    }
+
+    private String lastStep(String id) {
+        Peer last = heard.get(id);
+        return last == null
+                        || last.progress().phase() != Progress.Phase.CHANGING
+                        || last.progress().activity().isEmpty()
+                ? ""
+                : ", after \"" + last.progress().activity() + "\"";
+    }
+}

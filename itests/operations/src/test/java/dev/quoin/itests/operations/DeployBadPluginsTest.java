@@ -1,0 +1,169 @@
+package dev.quoin.itests.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deploys every kind of bad plugin to one cluster of three under load. {@code -Drows=REGEX} chooses among the rows. */
+@Tag("long")
+final class DeployBadPluginsTest {
+    private static final String ROOT = "--user=root:secret";
+
+    @TempDir
+    Path directory;
+
+    private Deployer deployer;
+    private BadBundle bundle;
+    private Cluster cluster;
+    private PluginLoad load;
+
+    @BeforeEach
+    void start() throws IOException {
+        deployer = new Deployer(directory.resolve("operator"));
+        bundle = new BadBundle(directory, deployer);
+        cluster = Members.startThree(
+                directory,
+                member -> deployer.trustedBy(member)
+                        .variable("QUOIN_HEAP", "300m")
+                        .flags("--bcrypt-cost=4", "--heartbeat-interval=300", "--election-timeout=3000"));
+        for (String command : List.of(
+                "user add root:secret",
+                "user add alice:secret",
+                "role add all",
+                "role grant-permission all readwrite a z",
+                "user grant-role alice all",
+                "auth enable")) {
+            cluster.member(0).print(command.split(" ", -1));
+        }
+        deployer.use(ROOT);
+        deployer.use("--endpoints=" + cluster.endpoints());
+        deployer.succeeds("apply", bundle.file(1, "", "trial: 0s"));
+        load = new PluginLoad(cluster.members());
+        load.takeFailures();
+    }
+
+    @AfterEach
+    void stop() {
+        Optional.ofNullable(load).ifPresent(PluginLoad::close);
+        Optional.ofNullable(cluster).ifPresent(Cluster::close);
+    }
+
+    /** A plugin that "hangs" returns when it is interrupted, and one that "blocks" does not. */
+    @TestFactory
+    Stream<DynamicTest> aBadPluginCostsOneMember() {
+        List<String> rows = new ArrayList<>(List.of("lenient", "filter start blocks", "filter stop blocks"));
+        for (String fault : List.of("throws", "lacks", "hangs", "exits", "exhausts")) {
+            for (String kind : List.of("filter", "authenticator", "endpoint", "engine")) {
+                Stream.of("start", "request", "stop").forEach(moment -> rows.add(kind + " " + moment + " " + fault));
+            }
+        }
+        return Stream.concat(
+                        rows.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
+                        Stream.of(DynamicTest.dynamicTest("rollback", this::rollBackWithOneMemberDown)))
+                .filter(row -> row.getDisplayName().matches(System.getProperty("rows", ".*")));
+    }
+
+    private void deploy(String row) throws IOException {
+        long began = System.nanoTime();
+        CompletableFuture<String> apply = startApply(row);
+        Await.until(
+                "the end of the command or of a member",
+                () -> apply.isDone() || !cluster.members().stream().allMatch(Server::isAlive));
+        if (row.matches(".*(exits|exhausts)")) {
+            restartDeadMember(row);
+        }
+        String output = apply.join();
+        String error = output.substring(Math.max(0, output.lastIndexOf("failed on m")));
+        Server victim = cluster.members().stream()
+                .filter(member -> error.contains("failed on " + member.name()))
+                .findFirst()
+                .orElseThrow();
+        boolean needsRestart = row.matches(".* blocks|(engine start|engine request|endpoint request) hangs");
+        if (needsRestart) {
+            victim.restart();
+        }
+        deployer.awaitConverged();
+        Map<Server, List<String>> failures = load.takeFailures();
+        failures.remove(victim);
+
+        assertThat(failures).as("the failures of the other members").isEmpty();
+        assertThat(error).containsPattern(cause(row)).contains(needsRestart ? "restart" : "It was rolled back");
+        assertThat(victim.quoin("bundles")).containsPattern("com.example.bad +1.0.0");
+        assertThat(victim.print("get", "--prefix", "forbidden/", ROOT)).isEmpty();
+        System.out.println("The row '" + row + "' passed in "
+                + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
+    }
+
+    private CompletableFuture<String> startApply(String row) throws IOException {
+        boolean atStop = row.contains("stop");
+        if (atStop) {
+            Files.writeString(bundle.armed(), row);
+        }
+        String fields = row.equals("lenient")
+                ? "samples: {put: forbidden/a, expect: refuse}"
+                : row.startsWith("engine") ? "engine: bad, trial: 3s" : "trial: 1m";
+        String file = bundle.file(2, atStop ? "" : row, "step-timeout: 5s, " + fields);
+        return CompletableFuture.supplyAsync(() -> deployer.fails("apply", file));
+    }
+
+    /** Does what a service manager does. */
+    private void restartDeadMember(String row) throws IOException {
+        Await.until("the end of a member", () -> !cluster.members().stream().allMatch(Server::isAlive));
+        Server dead = cluster.members().stream()
+                .filter(member -> !member.isAlive())
+                .findFirst()
+                .orElseThrow();
+        int status = dead.awaitExit();
+        String log = dead.log();
+        dead.startReady();
+        assertThat(status).isNotZero();
+        assertThat(log).contains(row.endsWith("exits") ? "a bundle called System.exit" : "OutOfMemoryError");
+    }
+
+    private static String cause(String row) {
+        return switch (row.substring(row.lastIndexOf(' ') + 1)) {
+            case "lenient" -> "must be refused, but passed";
+            case "throws" -> "IllegalStateException";
+            case "lacks" -> "com.example.codec.Hex";
+            // A blocked event loop may be the one that answers the other members.
+            case "hangs", "blocks" ->
+                row.startsWith("endpoint request")
+                        ? "does not return|stopped answering in its turn"
+                        : "did not (return from|answer in time)";
+            default -> "(its process ended|it stopped answering) in its turn";
+        };
+    }
+
+    private void rollBackWithOneMemberDown() throws IOException {
+        deployer.succeeds("apply", bundle.file(2, "filter request lacks", "trial: 0s"));
+        cluster.member(0).awaitAnswer("/metrics", "\nquoin_filter_failing 1");
+        assertThat(deployer.fails("status", "--check")).contains("failed on a request", "NoClassDefFoundError");
+        cluster.member(2).stop();
+
+        assertThat(deployer.succeeds("rollback")).contains("runs on 2 of 3 members");
+        cluster.member(0).print("put", "allowed", "v", ROOT);
+        cluster.member(2).startReady();
+        deployer.awaitConverged();
+        load.takeFailures();
+        assertThat(cluster.member(0).print("get", "--prefix", "forbidden/", ROOT))
+                .isEmpty();
+    }
+}
