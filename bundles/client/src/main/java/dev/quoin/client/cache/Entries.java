@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a range at one revision. The event loop changes them by whole revisions, and any thread may read them. */
@@ -84,7 +85,7 @@ public final class Entries {
             }
         });
         listing.entries.forEach((key, entry) -> {
-            if (!entry.equals(entries.get(key))) {
+            if (!Objects.equals(entry, entries.get(key))) {
                 changes.add(new Change(key, entries.get(key), entry, entry.getModRevision(), true));
             }
         });
