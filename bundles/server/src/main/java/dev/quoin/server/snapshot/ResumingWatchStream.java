@@ -32,7 +32,7 @@ final class ResumingWatchStream implements WatchStream {
     private final Supplier<MvccStore> current;
     private final BooleanSupplier keepsTombstones;
     private final Consumer<ResumingWatchStream> closed;
-    private final TreeMap<Long, WatchSpec> watchers = new TreeMap<>();
+    private final TreeMap<Long, Watcher> watchers = new TreeMap<>();
 
     /** The first revision that a watcher has not seen. */
     private final Map<Long, Long> next = new ConcurrentHashMap<>();
@@ -45,6 +45,9 @@ final class ResumingWatchStream implements WatchStream {
 
     /** Whether a request for the stream's progress is unanswered. */
     private volatile boolean progressOwed;
+
+    /** @param compactedAtStart the compacted revision when the client created the watcher */
+    private record Watcher(WatchSpec spec, long compactedAtStart) {}
 
     /** @param keepsTombstones whether the compactions of all members keep the deletions at their own revision */
     ResumingWatchStream(
@@ -68,7 +71,7 @@ final class ResumingWatchStream implements WatchStream {
         MvccStore into = current.get();
         if (!ended && !into.equals(store)) {
             leave();
-            if (into.compactRevision() > store.compactRevision() && !keepsTombstones.getAsBoolean()) {
+            if (!keepsTombstones.getAsBoolean()) {
                 cancelAt(into.compactRevision());
             }
             enter(into);
@@ -84,20 +87,24 @@ final class ResumingWatchStream implements WatchStream {
         leaving = false;
     }
 
-    /** Cancels the watchers that need a revision whose deletions may be gone. The new store would let them start there. */
+    /**
+     * Cancels the watchers that need a revision whose deletions may have been removed since they were created. The new store would
+     * let them start there.
+     */
     private void cancelAt(long compacted) {
-        for (Long id : List.copyOf(watchers.keySet())) {
-            if (next.remove(id, compacted)) {
-                watchers.remove(id);
+        watchers.forEach((id, watcher) -> {
+            if (watcher.compactedAtStart() < compacted && next.remove(id, compacted)) {
                 listener.compacted(id, compacted + 1);
             }
-        }
+        });
+        watchers.keySet().retainAll(next.keySet());
     }
 
     private void enter(MvccStore into) {
         store = into;
         stream = into.watch(new Noting());
-        watchers.forEach((id, spec) -> {
+        watchers.forEach((id, watcher) -> {
+            WatchSpec spec = watcher.spec();
             try {
                 stream.create(at(spec, id, next.getOrDefault(id, spec.startRevision())));
             } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
@@ -121,6 +128,7 @@ final class ResumingWatchStream implements WatchStream {
         } else if (next.containsKey(id)) {
             throw new DuplicateWatchIdException();
         }
+        Watcher watcher = new Watcher(spec, store.compactRevision());
         next.put(id, spec.startRevision() != 0 ? spec.startRevision() : store.revision() + 1);
         try {
             // Id 0 asks the store to choose, and its first choice is 0. There is no other way to request that id.
@@ -132,7 +140,7 @@ final class ResumingWatchStream implements WatchStream {
         if (spec.watchId() == CHOSEN) {
             nextId++;
         }
-        watchers.put(id, spec);
+        watchers.put(id, watcher);
         return id;
     }
 

@@ -9,6 +9,7 @@ import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ResumingWatchStreamTest implements WatchListener {
 
     private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
+    private final ManualClock clock = new ManualClock();
     private KeyValueState before;
     private KeyValueState after;
     private KeyValueState current;
@@ -31,7 +33,7 @@ class ResumingWatchStreamTest implements WatchListener {
 
     @BeforeEach
     void open() throws IOException {
-        before = new KeyValueState(new ManualClock());
+        before = new KeyValueState(clock);
         after = new KeyValueState(new ManualClock());
         before.put("k", "2");
         for (int revision = 2; revision <= 5; revision++) {
@@ -80,6 +82,35 @@ class ResumingWatchStreamTest implements WatchListener {
         replaceWhileProgressIsOwed();
         assertThat(next()).isEqualTo(response);
         assertThat(next()).isEqualTo("progress 5");
+    }
+
+    @Test
+    void cancelsAStalledWatcherAtARevisionThatBothStoresHaveCompacted() throws Exception {
+        stream.create(fromNow());
+        full = true;
+        before.put("k", "3");
+        clock.pass(Duration.ofMinutes(1));
+        before.compact(3);
+        after.compact(3);
+        replaceAndRead();
+        assertThat(next()).isEqualTo("compacted 4");
+    }
+
+    @Test
+    void keepsAWatcherThatAskedForARevisionThatWasAlreadyCompacted() throws Exception {
+        before.compact(2);
+        after.compact(2);
+        full = true;
+        stream.create(new WatchSpec(0, ByteString.copyFromUtf8("k"), null, 2, false, false, false));
+        replaceAndRead();
+        assertThat(next()).isEqualTo("4 events");
+    }
+
+    private void replaceAndRead() {
+        current = after;
+        stream.follow();
+        full = false;
+        stream.resume();
     }
 
     private void replaceWhileProgressIsOwed() throws Exception {
