@@ -134,6 +134,49 @@ class WatchersAndCompactionTest implements Clock {
     }
 
     @Test
+    void aClientThatKeepsReadingGetsSeveralLargeDeletions() throws Exception {
+        open(true);
+        List<String> prefixes = List.of("ka", "kb", "kc", "kd");
+        for (String prefix : prefixes) {
+            TestStores.write(
+                    store,
+                    mvcc,
+                    txn -> IntStream.range(0, KEYS).forEach(i -> txn.put(bytes(prefix + i), bytes(PREFIX), 0)));
+        }
+        Client client = new Client(0);
+        for (String prefix : prefixes) {
+            TestStores.write(store, mvcc, txn -> txn.deleteRange(bytes(prefix), bytes(prefix + "z")));
+        }
+        TestStores.put(store, mvcc, "other", "v");
+        CompletableFuture<Void> compaction = compact(mvcc.revision());
+        for (int i = 0; i < prefixes.size(); i++) {
+            assertThat(compaction).isNotDone();
+            client.read(1);
+            pass(2);
+        }
+        assertThat(client.events).hasSize(prefixes.size() * KEYS).allMatch(Event::hasPrevKv);
+        assertThat(compaction).isCompleted();
+    }
+
+    @Test
+    void theTimeThatTheMemberTakesDoesNotCountAgainstAClient() throws Exception {
+        open(true);
+        for (int i = 0; i < 3_000; i++) {
+            TestStores.put(store, mvcc, "k", "v");
+        }
+        Client client = new Client(2);
+        client.read(1);
+        client.stream.resume();
+        CompletableFuture<Void> compaction = compact(mvcc.revision());
+        pass(59);
+        client.read(Integer.MAX_VALUE);
+        assertThat(client.compacted).isZero();
+        assertThat(client.events).hasSize(3_000);
+        pass(0);
+        assertThat(compaction).isCompleted();
+    }
+
+    @Test
     void aWatcherOnItsWayIsCanceledThoughItFindsNoEventOfItsKeys() throws Exception {
         open(false);
         for (int i = 0; i < 1_500; i++) {

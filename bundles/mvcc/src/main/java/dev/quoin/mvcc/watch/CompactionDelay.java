@@ -30,7 +30,16 @@ final class CompactionDelay {
     private static final class Lag {
         long deadlineNanos;
         long stalledNanos;
+        boolean stalled;
+
+        /** Whether it has the revision that put it behind. From then on its stalls add up, because its client is too slow. */
         boolean tookEvents;
+
+        long endedStallsNanos;
+
+        long stallsNanos(long now) {
+            return endedStallsNanos + (stalled && tookEvents ? now - stalledNanos : 0);
+        }
     }
 
     CompactionDelay(History history, LongSupplier clock) {
@@ -52,12 +61,10 @@ final class CompactionDelay {
             lag.deadlineNanos = now + BEHIND_NANOS_MAX;
             behind.put(watcher, lag);
         }
-        if (watcher.state == Watcher.State.STALLED) {
+        lag.endedStallsNanos = lag.stallsNanos(now);
+        lag.stalled = watcher.state == Watcher.State.STALLED;
+        if (lag.stalled) {
             lag.stalledNanos = now;
-            if (lag.tookEvents && lag.deadlineNanos - now > STALL_NANOS_MAX) {
-                // It has the revision that put it behind, and now its client is too slow. etcd would not wait at all.
-                lag.deadlineNanos = now + STALL_NANOS_MAX;
-            }
         }
     }
 
@@ -71,11 +78,18 @@ final class CompactionDelay {
         }
     }
 
+    /** Records that those events were a large revision's. One of these fills any stream, so the next stall shows no slow client. */
+    void deliveredLarge(Watcher watcher) {
+        Lag lag = Objects.requireNonNull(behind.get(watcher));
+        lag.tookEvents = false;
+        lag.endedStallsNanos = 0;
+    }
+
     /** Returns whether the compaction at a revision must not begin to delete yet. */
     boolean delays(long compaction) {
         long now = clock.getAsLong();
         for (Map.Entry<Watcher, Lag> entry : behind.entrySet()) {
-            boolean moving = entry.getKey().state != Watcher.State.STALLED
+            boolean moving = !entry.getValue().stalled
                     || now - entry.getValue().stalledNanos < STALL_NANOS_MAX
                     || now - deliveredNanos < STALL_NANOS_MAX;
             if (moving && hasRight(entry.getKey(), entry.getValue(), compaction, now)) {
@@ -87,6 +101,9 @@ final class CompactionDelay {
 
     /** The compaction's own revision counts, because it loses its previous values, and at level 3.4 its deletions. */
     private static boolean hasRight(Watcher watcher, Lag lag, long compaction, long now) {
-        return watcher.needed() <= compaction && watcher.compactedAtStart < compaction && now - lag.deadlineNanos < 0;
+        return watcher.needed() <= compaction
+                && watcher.compactedAtStart < compaction
+                && now - lag.deadlineNanos < 0
+                && lag.stallsNanos(now) < STALL_NANOS_MAX;
     }
 }

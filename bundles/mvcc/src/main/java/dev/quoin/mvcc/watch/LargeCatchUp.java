@@ -121,6 +121,9 @@ final class LargeCatchUp {
     private void offer(Watcher watcher, @Nullable WatchEvents batch) {
         claimedNanos = clock.getAsLong();
         if (handover.advance(watcher, batch, watcher.next)) {
+            if (batch != null) {
+                hub.compactionDelay.deliveredLarge(watcher);
+            }
             handover.putBack(watcher);
         } else {
             refused.computeIfAbsent(watcher.stream, stream -> new LinkedHashMap<>())
