@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,10 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code Client.lock}, whose requests with one lease share a key, with each order of late requests and lost replies. */
 final class LockTest extends EtcdFixture {
-    private static final Predicate<Object> PUT =
-            request -> request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestPut();
-    private static final Predicate<Object> DELETE =
-            request -> request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange();
+    private static boolean isPut(Object request) {
+        return request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestPut();
+    }
+
+    private static boolean isDelete(Object request) {
+        return request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange();
+    }
 
     private Lease lease;
 
@@ -40,7 +42,7 @@ final class LockTest extends EtcdFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRequestThatTimedOutLeavesTheNextOnesKeyAlone(boolean sameView) throws Exception {
-        Client view = holdingFirst(PUT);
+        Client view = holdingFirst(LockTest::isPut);
         CompletableFuture<Ownership> first = view.lock("l", lease);
         var put = held.take();
         put.send().join();
@@ -58,7 +60,7 @@ final class LockTest extends EtcdFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLateDeletionLeavesTheNextRequestsKeyAlone(boolean sameView) throws Exception {
-        Client view = holdingFirst(DELETE);
+        Client view = holdingFirst(LockTest::isDelete);
         Ownership first = view.lock("l", lease).join();
         CompletableFuture<Boolean> released = first.release();
         var deletion = held.take();
@@ -73,7 +75,7 @@ final class LockTest extends EtcdFixture {
 
     @Test
     void aPutThatArrivesAfterTheReleaseIsUndone() throws Exception {
-        CompletableFuture<Ownership> request = holdingFirst(PUT).lock("l", lease);
+        CompletableFuture<Ownership> request = holdingFirst(LockTest::isPut).lock("l", lease);
         var put = held.take();
         put.fail(Status.UNAVAILABLE);
         request.join().close();

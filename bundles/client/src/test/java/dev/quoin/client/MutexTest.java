@@ -114,6 +114,7 @@ final class MutexTest extends EtcdFixture {
     }
 
     @Test
+    @SuppressWarnings("LockNotBeforeTry") // The test is about unlock itself.
     void theLockViewIsReentrantBelongsToItsThreadAndReportsALoss() throws Exception {
         Lock lock = client.mutex("m").asLock();
         lock.lock();
