@@ -19,12 +19,19 @@ import java.util.stream.LongStream;
  * nothing else would notice its damage.
  *
  * <p>To spare a walk of the whole store for each file, it remembers in which parts of the tries a file has had live nodes. A part is
- * named by the first seven bytes of the path to a node, which for revisions makes groups of 256. That path stays the same for as
- * long as the node lives, and a dead node stays dead. One thread at a time may use this class.
+ * named by the first seven bytes of the path to a node, which for revisions makes groups of 256. One revision may have
+ * millions of changes, so these form groups of 256 too. A path stays the same for as long as its node lives, and a dead node stays
+ * dead. One thread at a time may use this class.
  */
 final class LiveRecords {
 
     private static final int PART_BYTES = 7;
+
+    /** The bytes of a revision's key that number the change within the revision, without the last one. */
+    private static final int CHANGE_START = 9;
+
+    private static final int CHANGE_END = 16;
+    private static final long NO_GROUP = 0;
 
     /** Estimates of the heap that Xodus takes for a changed node, and for each of its children. */
     private static final int NODE_HEAP_BYTES = 384;
@@ -39,7 +46,7 @@ final class LiveRecords {
     private final Supplier<XodusSnapshot> snapshots;
     private final BooleanSupplier canceled;
 
-    /** The sorted parts by the address of the file. */
+    /** The sorted parts and groups of changes by the address of the file. */
     private final Map<Long, long[]> partsByFile = new HashMap<>();
 
     /** Every live node below this address is in {@link #partsByFile}. */
@@ -142,6 +149,21 @@ final class LiveRecords {
             }
             return part;
         }
+
+        /**
+         * Returns the group of changes to which the current path and all below it belong. It is negative, unlike a part. A revision's
+         * first 256 changes have {@link #NO_GROUP}. Groups of different revisions may be equal, which only costs reads.
+         */
+        final long changeGroup(int pathBytes) {
+            if (pathBytes < CHANGE_END) {
+                return NO_GROUP;
+            }
+            long group = 0;
+            for (int i = CHANGE_START; i < CHANGE_END; i++) {
+                group = (group << 8) | (path[i] & 0xff);
+            }
+            return group == 0 ? NO_GROUP : Long.MIN_VALUE | (group << 8) | (path[PART_BYTES] & 0xff);
+        }
     }
 
     private final class Indexing extends Walk {
@@ -149,6 +171,7 @@ final class LiveRecords {
         private final Map<Long, LongStream.Builder> found = new HashMap<>();
         private final Set<Long> filesOfPart = new HashSet<>();
         private long currentPart;
+        private long currentGroup;
 
         Indexing() {
             super(indexedEnd);
@@ -157,13 +180,19 @@ final class LiveRecords {
         @Override
         boolean enters(long address, int pathBytes) {
             long part = part(pathBytes, 0);
-            if (part != currentPart) {
+            long group = changeGroup(pathBytes);
+            if (part != currentPart || group != currentGroup) {
                 currentPart = part;
+                currentGroup = group;
                 filesOfPart.clear();
             }
             long file = address - address % fileBytes;
             if (filesOfPart.add(file)) {
-                found.computeIfAbsent(file, unused -> LongStream.builder()).add(part);
+                LongStream.Builder parts = found.computeIfAbsent(file, unused -> LongStream.builder());
+                parts.add(part);
+                if (group != NO_GROUP) {
+                    parts.add(group);
+                }
             }
             return true;
         }
@@ -191,6 +220,10 @@ final class LiveRecords {
 
         @Override
         boolean enters(long address, int pathBytes) {
+            long group = changeGroup(pathBytes);
+            if (group != NO_GROUP && Arrays.binarySearch(parts, group) < 0) {
+                return false;
+            }
             int at = Arrays.binarySearch(parts, part(pathBytes, 0));
             int first = at < 0 ? -at - 1 : at;
             return heapBytesLeft > 0 && first < parts.length && parts[first] <= part(pathBytes, 0xff);
