@@ -73,12 +73,12 @@ final class Endpoint implements AutoCloseable {
     private void openAll(TlsListeners tls) throws EndpointException {
         long heap = MemberJvm.heapBytes();
         int bodyBytesMax = 2 * settings.limits().messageBytesMax();
-        OpenFileLimits files = OpenFileLimits.ofProcess();
-        int clientsMax = ConnectionLimit.forClients(settings.clientConnectionsMax(), heap, files);
+        ConnectionLimit.Kinds admitted =
+                ConnectionLimit.of(settings.clientConnectionsMax(), heap, OpenFileLimits.ofProcess(), connections);
         TransferLimits clients = TransferLimits.clients(bodyBytesMax, context.budget());
-        Kind client = kind("client", loops.client(), settings.access(), clientsMax, clients);
-        Kind metrics = kind("metrics", loops.metrics(), null, files.metricsConnections(), clients);
-        Kind peer = kind("peer", loops.peer(), null, files.peerConnections(), TransferLimits.peers(context.budget()));
+        Kind client = kind("client", loops.client(), settings.access(), admitted.client(), clients);
+        Kind metrics = kind("metrics", loops.metrics(), null, admitted.metrics(), clients);
+        Kind peer = kind("peer", loops.peer(), null, admitted.peer(), TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
             listen(url, peer, tls.peer(url, loops), context.peers());
@@ -142,13 +142,12 @@ final class Endpoint implements AutoCloseable {
             String listener,
             EventLoopGroup group,
             @Nullable AccessRules access,
-            int connectionsMax,
+            ConnectionLimit admitted,
             TransferLimits limits) {
         HttpSite site =
                 new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
 
-        return new Kind(
-                group, new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
+        return new Kind(group, new HttpPipeline(site), admitted, limits);
     }
 
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)

@@ -16,6 +16,7 @@ import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
 import dev.quoin.endpoint.http.PathTable;
 import dev.quoin.gocompat.netty.Gate;
+import dev.quoin.gocompat.os.OpenFileLimits;
 import io.grpc.Server;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -70,7 +71,8 @@ final class SharedPortTest {
                 new ServiceTable(gate, metering::register),
                 EndpointSettings.read(Running.config(Map.of())).limits(),
                 metering,
-                new ConnectionLimit("client", 10, new Gate()),
+                ConnectionLimit.of(10, 0, OpenFileLimits.ofProcess(), new Gate())
+                        .client(),
                 limits);
         return listener.server(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -15,8 +15,8 @@ import java.net.SocketOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +26,12 @@ import org.slf4j.LoggerFactory;
  * are closed. Thread-safe.
  */
 public final class ConnectionLimit {
+    /** The limits of one member's kinds of listeners. */
+    public record Kinds(ConnectionLimit client, ConnectionLimit peer, ConnectionLimit metrics) {}
+
+    /** The limit of the peer listeners, and separately of the metrics listeners. */
+    private static final int INTERNAL_MAX = 1_024;
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
     /** An idle gRPC connection over TLS takes about half of this. */
     private static final long HEAP_BYTES_EACH = 64 << 10;
@@ -37,32 +43,43 @@ public final class ConnectionLimit {
 
     private final String listener;
     private final int limit;
+    private final int reserved;
+    private final Semaphore shared;
     private final Gate all;
-    private final AtomicInteger open = new AtomicInteger();
     private final AtomicLong warned = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
-    /** @param all tracks the connections of every listener, so that they can be closed together */
-    public ConnectionLimit(String listener, int limit, Gate all) {
+    /** Guarded by this. Each connection beyond {@link #reserved} holds a permit of {@link #shared}. */
+    private int open;
+
+    private ConnectionLimit(String listener, int limit, int reserved, Semaphore shared, Gate all) {
         this.listener = listener;
         this.limit = limit;
+        this.reserved = reserved;
+        this.shared = shared;
         this.all = all;
     }
 
     /**
-     * Returns the number of client connections, which never take the descriptors of the store or of other listeners.
+     * Returns limits under which no kind takes the descriptors that are reserved for the store or for another kind.
      *
      * @param configured the value of {@code --max-client-connections}; with 0, the heap decides
+     * @param all tracks the connections of every listener, so that they can be closed together
      */
-    public static int forClients(int configured, long heapBytes, OpenFileLimits files) {
-        if (configured > files.clientConnections()) {
+    public static Kinds of(int configured, long heapBytes, OpenFileLimits files, Gate all) {
+        int available = files.reservedForClients() + files.sharedConnections();
+        if (configured > available) {
             LOG.atWarn()
-                    .addKeyValue("limit", files.clientConnections())
+                    .addKeyValue("limit", available)
                     .addKeyValue("open-files-limit", files.total())
                     .log(
                             "--max-client-connections is lowered to leave files for the store; raise the limit on open files");
         }
-        long wanted = configured > 0 ? configured : heapBytes / HEAP_BYTES_EACH;
-        return (int) Math.max(1, Math.min(files.clientConnections(), wanted));
+        int clients = configured > 0 ? configured : (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_EACH);
+        Semaphore shared = new Semaphore(files.sharedConnections());
+        return new Kinds(
+                new ConnectionLimit("client", clients, files.reservedForClients(), shared, all),
+                new ConnectionLimit("peer", INTERNAL_MAX, files.reservedForPeers(), shared, all),
+                new ConnectionLimit("metrics", INTERNAL_MAX, files.reservedForMetrics(), shared, all));
     }
 
     /**
@@ -74,17 +91,35 @@ public final class ConnectionLimit {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object accepted) {
                 Channel channel = (Channel) accepted;
-                if (open.incrementAndGet() > limit) {
-                    open.decrementAndGet();
-                    warn();
+                if (!acquire()) {
                     var unused = ctx.channel().eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
                 } else {
-                    var unused = channel.closeFuture().addListener(closed -> open.decrementAndGet());
+                    var unused = channel.closeFuture().addListener(closed -> release());
                     ctx.fireChannelRead(channel);
                 }
             }
         });
         return listening;
+    }
+
+    /** Counts a new connection, or warns and returns false if there is no room for it. */
+    boolean acquire() {
+        int reached;
+        synchronized (this) {
+            if (open < limit && (open < reserved || shared.tryAcquire())) {
+                open++;
+                return true;
+            }
+            reached = open;
+        }
+        warn(reached);
+        return false;
+    }
+
+    synchronized void release() {
+        if (--open >= reserved) {
+            shared.release();
+        }
     }
 
     /** Registers a connection within the limit until it closes. */
@@ -104,15 +139,16 @@ public final class ConnectionLimit {
         }
     }
 
-    private void warn() {
+    private void warn(int reached) {
         long now = System.nanoTime();
         long last = warned.get();
         if (now - last >= WARNING_INTERVAL_NANOS && warned.compareAndSet(last, now)) {
+            String flag = listener.equals("client") ? " (see --max-client-connections)" : "";
             LOG.atWarn()
                     .addKeyValue("listener", listener)
-                    .addKeyValue("limit", limit)
+                    .addKeyValue("limit", reached)
                     .log("too many connections; closing new ones"
-                            + (listener.equals("client") ? " (see --max-client-connections)" : ""));
+                            + (reached < limit ? " (raise the limit on open files)" : flag));
         }
     }
 

@@ -19,23 +19,60 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionLimitTest {
 
     private static final long LARGE_HEAP = 16L << 30;
 
     @ParameterizedTest
-    @ValueSource(longs = {600, 1_024, 4_096, 65_536})
-    void allConnectionsTogetherLeaveFilesForTwoStores(long total) {
-        OpenFileLimits files = new OpenFileLimits(total);
+    @CsvSource({"600, 2", "1024, 2", "1024, 128", "4096, 128", "65536, 2"})
+    void allConnectionsTogetherLeaveFilesForTwoStoresAndTheEventLoops(long total, int processors) {
+        OpenFileLimits files = new OpenFileLimits(total, processors);
         for (int configured : new int[] {0, 1_000_000}) {
-            long clients = ConnectionLimit.forClients(configured, LARGE_HEAP, files);
-            assertThat(total - clients - files.peerConnections() - files.metricsConnections())
-                    .isGreaterThan(2L * files.storeFiles() + 150);
-            assertThat(clients).isGreaterThan(total * 2 / 5);
+            ConnectionLimit.Kinds kinds = limits(configured, files);
+            assertThat(total - fill(kinds.client()) - fill(kinds.peer()) - fill(kinds.metrics()))
+                    .isGreaterThan(2L * files.storeFiles() + 2L * processors + 150);
         }
-        assertThat(ConnectionLimit.forClients(7, LARGE_HEAP, files)).isEqualTo(7);
+        assertThat(fill(limits(7, files).client())).isEqualTo(7);
+    }
+
+    /** The numbers of clients are those of release 1.1.0. */
+    @ParameterizedTest
+    @CsvSource({"1024, 4, 768", "2048, 64, 1536", "4096, 128, 3072", "65536, 128, 61440", "262144, 128, 258048"})
+    void clientsGetAsManyConnectionsAsInEarlierReleases(long total, int processors, int clients) {
+        assertThat(fill(limits(0, new OpenFileLimits(total, processors)).client()))
+                .isGreaterThanOrEqualTo(clients);
+    }
+
+    @Test
+    void eachKindUsesTheFreeDescriptorsButNotThoseReservedForAnother() {
+        ConnectionLimit.Kinds kinds = limits(0, new OpenFileLimits(1_024, 4));
+        assertThat(fill(kinds.metrics())).isEqualTo(520);
+        assertThat(fill(kinds.peer())).isEqualTo(48);
+        assertThat(fill(kinds.client())).isEqualTo(256);
+        for (int i = 0; i < 520; i++) {
+            kinds.metrics().release();
+        }
+        assertThat(fill(kinds.client())).isEqualTo(512);
+        assertThat(fill(kinds.metrics())).isEqualTo(8);
+
+        ConnectionLimit.Kinds roomy = limits(0, new OpenFileLimits(4_096, 4));
+        assertThat(fill(roomy.metrics())).isEqualTo(1_024);
+        assertThat(fill(roomy.peer())).isEqualTo(1_024);
+    }
+
+    private static ConnectionLimit.Kinds limits(int configured, OpenFileLimits files) {
+        return ConnectionLimit.of(configured, LARGE_HEAP, files, new Gate());
+    }
+
+    /** Returns how many further connections are admitted. */
+    private static int fill(ConnectionLimit limit) {
+        int admitted = 0;
+        while (limit.acquire()) {
+            admitted++;
+        }
+        return admitted;
     }
 
     @Test
@@ -44,7 +81,7 @@ class ConnectionLimitTest {
         EventLoopGroup busy = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         busy.execute(released::join);
-        ConnectionLimit limit = new ConnectionLimit("client", 1, new Gate());
+        ConnectionLimit limit = limits(1, OpenFileLimits.ofProcess()).client();
         ChannelFactory<ServerChannel> channels = () -> limit.applyTo(new NioServerSocketChannel());
         try (Socket first = new Socket();
                 Socket second = new Socket()) {

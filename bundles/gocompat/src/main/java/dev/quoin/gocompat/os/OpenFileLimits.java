@@ -4,48 +4,63 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /**
- * Divides the limit on open files among the store and the kinds of connections, so that none can take another's descriptors.
+ * Divides the limit on open files. The store and each kind of connection have descriptors that nothing else can take, and all
+ * connections share the rest.
  *
  * @param total the number of descriptors that the process may have open
+ * @param processors the number of processors, each of which has an event loop
  */
-public record OpenFileLimits(long total) {
+public record OpenFileLimits(long total, int processors) {
 
-    /** For jars, selectors, the WAL, snapshots, and the connections that the member opens. */
-    private static final int OTHER_FILES = 192;
+    private static final int EVENT_LOOP_FILES = 2;
 
     /** A defragmentation or a switch of the engine has two stores open. */
     private static final int STORES = 2;
 
     /** Returns the limits of this process. On a system that does not tell its limit, each share has its maximum. */
     public static OpenFileLimits ofProcess() {
+        return new OpenFileLimits(processLimit(), Runtime.getRuntime().availableProcessors());
+    }
+
+    private static long processLimit() {
         try {
-            return new OpenFileLimits(Files.readAllLines(SystemFiles.proc("self/limits")).stream()
+            return Files.readAllLines(SystemFiles.proc("self/limits")).stream()
                     .filter(line -> line.startsWith("Max open files"))
                     .mapToLong(line -> Long.parseLong(line.split(" +", -1)[3]))
                     .findFirst()
-                    .orElse(Integer.MAX_VALUE));
+                    .orElse(Integer.MAX_VALUE);
         } catch (IOException | NumberFormatException unknown) {
-            return new OpenFileLimits(Integer.MAX_VALUE);
+            return Integer.MAX_VALUE;
         }
     }
 
     /** Returns how many data files one store may keep open. */
     public int storeFiles() {
-        return share(32, 20, 2_048);
+        return share(50, 20, 1_500);
     }
 
-    public int peerConnections() {
-        return share(8, 64, 1_024);
+    public int reservedForPeers() {
+        return share(64, 48, 256);
     }
 
-    public int metricsConnections() {
-        return share(64, 16, 1_024);
+    public int reservedForMetrics() {
+        return share(256, 8, 64);
     }
 
-    /** Returns what the other shares leave. Below a total of about 400 they do not all fit, and clients still get a quarter. */
-    public int clientConnections() {
-        long left = total - OTHER_FILES - (long) STORES * storeFiles() - peerConnections() - metricsConnections();
-        return (int) Math.min(Integer.MAX_VALUE, Math.max(total / 4, left));
+    public int reservedForClients() {
+        return share(4, 1, Integer.MAX_VALUE / 2);
+    }
+
+    /** Returns what the other shares leave for connections of any kind. Below a total of about 330 they do not all fit. */
+    public int sharedConnections() {
+        long reserved = (long) reservedForPeers() + reservedForMetrics() + reservedForClients();
+        long left = total - otherFiles() - (long) STORES * storeFiles() - reserved;
+        return (int) Math.max(0, Math.min(Integer.MAX_VALUE / 2, left));
+    }
+
+    /** For jars, event loops, the WAL, snapshots, and the connections that the member opens. */
+    private int otherFiles() {
+        return share(64, 152, 512) + EVENT_LOOP_FILES * processors;
     }
 
     private int share(int divisor, int min, int max) {
