@@ -100,10 +100,11 @@ class FullDiskTest {
     }
 
     private static void leaveFree(long mebibytes) throws IOException {
-        byte[] block = new byte[4096];
+        byte[] block = new byte[64 << 10];
         try (OutputStream out = new FileOutputStream(OTHER.toFile(), true)) {
-            while (DISK.toFile().getUsableSpace() > mebibytes << 20) {
-                out.write(block);
+            long excess;
+            while ((excess = DISK.toFile().getUsableSpace() - (mebibytes << 20)) > 0) {
+                out.write(block, 0, (int) Math.min(block.length, excess));
             }
         } catch (IOException e) {
             assertThat(SystemErrors.isDiskFull(e))
