@@ -75,8 +75,9 @@ final class EngineRegistry {
         }
         if (factory == null) {
             missed.add(name);
-            throw new EngineMissingException("storage engine " + name + " is not installed; installed engines: "
-                    + factories.keySet() + ". Add its storage feature");
+            throw new EngineMissingException(
+                    "storage engine " + name + " is not installed; installed engines: " + factories.keySet()
+                            + ". Add its storage feature; bin/etcd also loads its jar from <data-dir>/quoin.bundles");
         }
         return factory;
     }

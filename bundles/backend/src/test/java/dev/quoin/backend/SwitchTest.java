@@ -47,7 +47,8 @@ class SwitchTest extends ThreeEngines {
         assertThatThrownBy(() -> undecided.open(root.resolve("c"))).hasMessageContaining("[memory, other]");
         offer.remove(memory);
         assertThat(open(undecided, "d")).isEqualTo("other");
-        assertThatThrownBy(() -> undecided.open(root.resolve("a"))).hasMessageContaining("xodus is not installed");
+        assertThatThrownBy(() -> undecided.open(root.resolve("a")))
+                .hasMessageContainingAll("xodus is not installed", "quoin.bundles");
     }
 
     private String open(ActiveStore active, String directory) throws BackendException {

@@ -58,7 +58,8 @@ final class LateEngineTest {
     }
 
     private static String refusal(String engine) {
-        return "storage engine " + engine + " is not installed; installed engines: [xodus]. Add its storage feature";
+        return "storage engine " + engine + " is not installed; installed engines: [xodus]. Add its storage feature;"
+                + " bin/etcd also loads its jar from <data-dir>/quoin.bundles";
     }
 
     @Test
