@@ -147,7 +147,7 @@ public final class FilterChain implements AutoCloseable {
                 continue;
             }
             if (passage.sample && link.changing() && runner == null) {
-                // This is an idle filter, or the deployment itself.
+                // This is an idle filter, an earlier version of a filter, or the deployment itself.
                 continue;
             }
             if (runner == null || (link.changing() && !passage.sample)) {

@@ -56,6 +56,9 @@ final class FilterRunner implements AutoCloseable {
     private final Set<Check> onThreads = new HashSet<>();
 
     private long ticks;
+    /** The number of ticks at which a thread was in the filter's code. */
+    private long busyTicks;
+
     private long warnedAt = -WARNING_TICKS_MIN;
     private boolean closed;
 
@@ -63,6 +66,7 @@ final class FilterRunner implements AutoCloseable {
         final Passage passage;
         long firstTick;
         long lastTick;
+        long busyTicksBefore;
 
         Check(Passage passage) {
             this.passage = passage;
@@ -127,6 +131,7 @@ final class FilterRunner implements AutoCloseable {
             return check.passage::overflow;
         }
         check.lastTick = ticks + WAITING_TICKS_MAX;
+        check.busyTicksBefore = busyTicks;
         queue.waiting.add(check);
         if (queue.turns >= USER_THREADS_MAX) {
             return () -> {};
@@ -238,14 +243,21 @@ final class FilterRunner implements AutoCloseable {
 
     private void refuseLate() {
         List<Check> late;
+        int failures;
         synchronized (this) {
             ticks++;
+            busyTicks += onThreads.isEmpty() ? 0 : 1;
             late = new ArrayList<>(running);
             late.removeIf(check -> check.lastTick >= ticks);
             late.forEach(running::remove);
+            failures = late.size();
             for (UserQueue queue : queues.values()) {
                 while (!queue.waiting.isEmpty() && queue.waiting.element().lastTick < ticks) {
-                    late.add(queue.waiting.remove());
+                    Check check = queue.waiting.remove();
+                    late.add(check);
+                    // These threads also serve the requests that have passed, and the filter is not to blame for that
+                    // time.
+                    failures += busyTicks - check.busyTicksBefore > WAITING_TICKS_MAX / 2 ? 1 : 0;
                 }
             }
         }
@@ -253,11 +265,11 @@ final class FilterRunner implements AutoCloseable {
             warn("a request filter is too slow; refused the request", null);
             MemberException refusal = new MemberException(
                     EtcdError.Code.UNAVAILABLE, "etcdserver: request filter " + name + " did not answer in time");
-            for (Check check : late) {
+            for (int i = 0; i < failures; i++) {
                 counts.failed();
                 calls.failed("it did not answer in time");
-                refuse(check.passage, refusal);
             }
+            late.forEach(check -> refuse(check.passage, refusal));
         }
     }
 

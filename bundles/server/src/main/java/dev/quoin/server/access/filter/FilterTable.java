@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,6 +80,9 @@ final class FilterTable implements AutoCloseable {
     private final Map<Long, Registered> registered = new LinkedHashMap<>();
     private final List<Absent> absent = new ArrayList<>();
     private final Map<FilterId, FilterCounts> counts = new HashMap<>();
+    /** The filters that a deployment is changing, as they were before. Their successors may select fewer requests by mistake. */
+    private final Set<Link> predecessors = new LinkedHashSet<>();
+
     private List<String> required = List.of();
     private DeploymentDemands deployment = DeploymentDemands.UNKNOWN;
 
@@ -101,6 +105,10 @@ final class FilterTable implements AutoCloseable {
 
     synchronized void changeDeployment(UnaryOperator<DeploymentDemands> change) {
         deployment = change.apply(deployment);
+        predecessors.removeIf(link -> !isChanging(link.id));
+        registered.values().stream()
+                .filter(one -> isChanging(one.id) && !one.selection.idle())
+                .forEach(one -> predecessors.add(new Link(one.id, one.selection, null, true)));
         publish();
     }
 
@@ -255,6 +263,7 @@ final class FilterTable implements AutoCloseable {
                 .map(Map.Entry::getValue)
                 .filter(one -> !one.selection.idle() || isChanging(one.id))
                 .forEach(one -> all.add(new Link(one.id, one.selection, one.runner, isChanging(one.id))));
+        all.addAll(predecessors);
         absent.forEach(one -> all.add(new Link(one.id, one.selection, null, false)));
         unseen().forEach(id -> all.add(new Link(id, Selection.ALL, null, false)));
         if (deployment.holdsRequests()) {

@@ -137,7 +137,10 @@ final class AuthenticatorRunner implements AutoCloseable {
         long now = ticks.incrementAndGet();
         for (Call call : open.keySet()) {
             if (call.lastTick < now) {
-                calls.failed("it did not answer in time");
+                // A call that has only waited may have done so for the requests that these threads also serve.
+                if (running.contains(call)) {
+                    calls.failed("it did not answer in time");
+                }
                 warn("an authenticator is too slow", null);
                 fail(call, unavailable("did not answer in time"));
             }

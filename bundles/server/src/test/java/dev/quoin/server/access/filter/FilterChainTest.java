@@ -91,6 +91,24 @@ class FilterChainTest {
     }
 
     @Test
+    void whatAFilterSawWaitsDuringItsChangeAlsoIfItsSuccessorOverlooksIt() {
+        add(request -> {}, Map.of(RequestFilter.METHODS, "Put"));
+        String[] bundles = {chain.counters().get(0).bundle()};
+        chain.putDeploymentGate(Map.of(FilterTrial.CHANGING, bundles));
+        registered.get(0).put(RequestFilter.METHODS, "Txn");
+        chain.put(request -> {}, registered.get(0));
+
+        var waiting = send("bob", "Put", PUT);
+        assertThat(chain.checkSample("Put", PUT, "").join()).isEmpty();
+        assertThat(waiting).isNotDone();
+        assertThat(send("bob", "DeleteRange", DeleteRangeRequest.getDefaultInstance()))
+                .isCompletedWithValue("served");
+
+        chain.putDeploymentGate(Map.of());
+        assertThat(waiting).succeedsWithin(PATIENCE);
+    }
+
+    @Test
     void listsTheDeletionsOfBothBranchesAndOfNestedTransactions() {
         DeleteRangeRequest first = DeleteRangeRequest.getDefaultInstance();
         DeleteRangeRequest second =
@@ -130,6 +148,18 @@ class FilterChainTest {
         List<FutureReply<String>> replies = send(FilterRunner.USER_THREADS_MAX + 1, "alice");
 
         replies.forEach(reply -> assertRefused(reply, EtcdError.Code.UNAVAILABLE, "did not answer in time"));
+        assertThat(chain.counters().get(0).failures()).isEqualTo(replies.size());
+    }
+
+    @Test
+    void aRequestThatWaitsBehindSlowServingIsNoFailureOfTheFilter() {
+        add(request -> {}, Map.of());
+        for (int i = 0; i < FilterRunner.USER_THREADS_MAX; i++) {
+            chain.check(new ClientRequest("Put", PUT, "alice", false, 0), new FutureReply<>(), released::join);
+        }
+
+        assertRefused(send("alice", "Put", PUT), EtcdError.Code.UNAVAILABLE, "did not answer in time");
+        assertThat(chain.counters().get(0).problem()).isEmpty();
     }
 
     @Test

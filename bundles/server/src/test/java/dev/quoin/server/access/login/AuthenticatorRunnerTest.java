@@ -65,6 +65,7 @@ class AuthenticatorRunnerTest {
 
             time.pass(Duration.ofSeconds(6));
             assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
+            assertThat(runner.calls.failures()).as("the calls that it has seen").isEqualTo(AuthenticatorRunner.THREADS);
             assertThatThrownBy(runner.ask(token)::join).hasMessageContaining("did not answer in time");
 
             released.complete(true);
