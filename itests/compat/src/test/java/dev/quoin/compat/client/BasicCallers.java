@@ -66,8 +66,10 @@ final class BasicCallers {
 
     /** A rival need not come in time to show that it could have taken the lock. */
     private void requireStillHeld(Ownership owner) {
-        TxnRequest fenced = TxnRequest.newBuilder().addCompare(owner.fence()).build();
-        boolean held = direct.txn(fenced)
+        TxnRequest.Builder fenced = TxnRequest.newBuilder().addCompare(owner.fence());
+        // A transaction without an operation is serializable, and a member that lags would answer it.
+        fenced.addSuccessBuilder().getRequestRangeBuilder().setKey(owner.key());
+        boolean held = direct.txn(fenced.build())
                 .handle((response, failure) -> failure != null || response.getSucceeded())
                 .join();
         mischief.check(held, "a lock is free while its holder runs");
