@@ -148,7 +148,10 @@ final class DeployBadPluginsTest {
                 row.startsWith("endpoint request")
                         ? "does not return|stopped answering in its turn"
                         : "did not (return from|answer in time)";
-            default -> "(its process ended|it stopped answering) in its turn";
+            // A request may meet its time limit before the process has ended.
+            default ->
+                "(its process ended|it stopped answering) in its turn"
+                        + (row.matches("(filter|authenticator) request .*") ? "|did not answer in time" : "");
         };
     }
 
