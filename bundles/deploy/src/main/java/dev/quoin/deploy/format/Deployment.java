@@ -67,6 +67,10 @@ public record Deployment(
                 format, Purpose.CHECK, cluster, serial, content, previous, previousEngine, members, trial, earlier);
     }
 
+    public Deployment withMembers(List<String> ids) {
+        return new Deployment(format, purpose, cluster, serial, content, previous, previousEngine, ids, trial, earlier);
+    }
+
     /** Returns whether the members are going back to code that has served before. */
     public boolean isReturn(Outcome outcome) {
         return outcome == Outcome.FAILED || purpose == Purpose.ROLLBACK;

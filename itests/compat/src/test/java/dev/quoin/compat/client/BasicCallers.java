@@ -53,7 +53,7 @@ final class BasicCallers {
                                 : client.election(name).campaign(lease, Keys.of("v")))
                 .ifPresent(owner -> {
                     mischief.workUnder(lock, lease::isAlive);
- requireStillHeld(owner);
+                    requireStillHeld(owner);
                     CompletableFuture<Boolean> released = owner.release();
                     if (mischief.oneIn(3)) {
                         released.cancel(true);
@@ -67,7 +67,9 @@ final class BasicCallers {
     /** A rival need not come in time to show that it could have taken the lock. */
     private void requireStillHeld(Ownership owner) {
         TxnRequest fenced = TxnRequest.newBuilder().addCompare(owner.fence()).build();
-        boolean held = direct.txn(fenced).handle((response, failure) -> failure != null || response.getSucceeded()).join();
+        boolean held = direct.txn(fenced)
+                .handle((response, failure) -> failure != null || response.getSucceeded())
+                .join();
         mischief.check(held, "a lock is free while its holder runs");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Release;
@@ -105,6 +106,26 @@ final class DeployTest {
                     "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\",\"memberID\":\""
                             + Long.toUnsignedString(client.status().getHeader().getMemberId()) + "\"}");
             assertThat(deployer.fails("rollback")).contains("NOSPACE");
+        }
+    }
+
+    @Test
+    void aMemberThatCannotRollBackDoesNotUndoTheRollback() throws IOException {
+        try (Cluster cluster = Members.startThree(directory, deployer::trustedBy)) {
+            deployer.use("--endpoints=" + cluster.member(0).endpoint());
+            deployer.succeeds("apply", file);
+            deployer.succeeds("apply", deployer.text("trial: 0s"));
+            Server lacking = cluster.member(2);
+            Path etcd = Distribution.program("etcd");
+            lacking.command(List.of("env", "-u", "MEMBER", etcd.toString())).restart();
+            deployer.awaitConverged();
+
+            assertThat(deployer.fails("rollback")).contains("deployment 3 is in force", "MEMBER");
+            requireFiltered(cluster.member(0));
+            requireFiltered(cluster.member(1));
+            lacking.program(etcd).restart();
+            deployer.awaitConverged();
+            requireFiltered(lacking);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.ctl.deploy;
 
+import dev.quoin.deploy.format.Check;
 import dev.quoin.deploy.format.ClusterReport;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -13,6 +14,7 @@ import dev.quoin.deploy.format.Trial;
 import java.security.PrivateKey;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /** Makes the next document from a member's report. It takes nothing over from the last one unless that one's signature holds. */
 record NextDeployment(ClusterReport report, PrivateKey key) {
@@ -83,6 +85,21 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
                     + " records no earlier one that differed; to go further back, apply an earlier file");
         }
         return next(Deployment.Purpose.ROLLBACK, earlier.get(0), current.goal(report.outcome()), none, earlier);
+    }
+
+    /** Leaves out the members that have refused a rollback, if the rest are a quorum. Their failure then does not undo it. */
+    Deployment afterChecks(Deployment checked, Map<String, Check> checks) {
+        List<String> able = checked.members().stream()
+                .filter(id -> {
+                    Check check = checks.get(id);
+                    return check == null || check.state() != Check.State.REFUSED;
+                })
+                .toList();
+        List<String> voters = report.members().stream()
+                .filter(member -> !member.learner())
+                .map(Peer::id)
+                .toList();
+        return 2 * voters.stream().filter(able::contains).count() > voters.size() ? checked.withMembers(able) : checked;
     }
 
     private Deployment next(

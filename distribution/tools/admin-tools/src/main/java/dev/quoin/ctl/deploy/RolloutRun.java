@@ -154,7 +154,7 @@ final class RolloutRun {
                         bytes -> show("Uploading " + bundle.label(), 10 * (10 * bytes / bundle.size()) + " %"));
             }
         }
-        check(report, trial, deployment.purpose() == Deployment.Purpose.ROLLBACK);
+        Map<String, Check> checks = check(report, trial, deployment.purpose() == Deployment.Purpose.ROLLBACK);
         if (report.members().stream().filter(member -> !member.learner()).count() < 3) {
             say("With fewer than three voting members, requests wait while an update restarts a member.");
         }
@@ -162,14 +162,15 @@ final class RolloutRun {
             say("Dry run: nothing was changed.");
             return;
         }
-        SignedDeployment signed = SignedDeployment.sign(Json.write(deployment), key);
+        SignedDeployment signed =
+                SignedDeployment.sign(Json.write(new NextDeployment(report, key).afterChecks(deployment, checks)), key);
         client.retryFor(options.timeout);
         client.publish(signed);
         say("Rolling out deployment " + deployment.serial() + ". It continues if you interrupt this command.");
         follow(signed);
     }
 
-    private void check(ClusterReport report, SignedDeployment trial, boolean rollback)
+    private Map<String, Check> check(ClusterReport report, SignedDeployment trial, boolean rollback)
             throws DeployException, InterruptedException {
         DeployMethods.CheckQuery query =
                 new DeployMethods.CheckQuery(UUID.randomUUID().toString(), trial);
@@ -212,6 +213,7 @@ final class RolloutRun {
         } else if (!refusals.isEmpty()) {
             throw new DeployException("the check failed, and nothing was changed:\n  " + String.join("\n  ", refusals));
         }
+        return checks;
     }
 
     private void follow(SignedDeployment signed) throws DeployException, InterruptedException {

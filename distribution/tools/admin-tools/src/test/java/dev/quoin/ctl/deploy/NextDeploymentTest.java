@@ -3,12 +3,15 @@ package dev.quoin.ctl.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.deploy.format.Check;
 import dev.quoin.deploy.format.ClusterReport;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
+import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.format.SigningKeys;
 import dev.quoin.deploy.format.Trial;
@@ -67,6 +70,30 @@ final class NextDeploymentTest {
         assertThat(after(failed, Outcome.FAILED).rollingBack().content()).isEqualTo(FIRST);
         assertThat(after(back, Outcome.ROLLING).rollingBack().content()).isEqualTo(FIRST);
         assertThat(after(back, Outcome.COMPLETE).rollingBack().content()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void membersThatRefuseAreLeftOutOnlyIfTheRestAreAQuorum() {
+        Deployment all = CURRENT.withMembers(List.of("a", "b", "c", "learner"));
+        List<Peer> members = all.members().stream()
+                .map(id -> new Peer(id, id, id.equals("learner"), Peer.Contact.FOLLOWS, Progress.NONE))
+                .toList();
+        NextDeployment next = new NextDeployment(
+                new ClusterReport(
+                        "c",
+                        SignedDeployment.NONE,
+                        Outcome.COMPLETE,
+                        "",
+                        "",
+                        members,
+                        Map.of(),
+                        ClusterReport.Verified.YES,
+                        List.of()),
+                own);
+        Check no = Check.refused("no");
+
+        assertThat(next.afterChecks(all, Map.of("b", no)).members()).containsExactly("a", "c", "learner");
+        assertThat(next.afterChecks(all, Map.of("b", no, "c", no))).isEqualTo(all);
     }
 
     @Test
