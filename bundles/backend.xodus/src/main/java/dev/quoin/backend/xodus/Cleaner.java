@@ -191,6 +191,10 @@ final class Cleaner {
         long rest = IDLE_MILLIS;
         long begun = System.nanoTime();
         try {
+            // After a deletion has failed, nothing else asks for the files that were queued behind it.
+            if (!writeFailed.getAsBoolean()) {
+                deleteUnlessStopped();
+            }
             while (!stopped && begun - restsUntilNanos >= 0 && step()) {
                 if (System.nanoTime() - begun >= TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS)) {
                     rest = RUN_MILLIS;
