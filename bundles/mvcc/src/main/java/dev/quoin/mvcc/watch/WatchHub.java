@@ -282,7 +282,9 @@ public final class WatchHub implements AutoCloseable {
 
     /** First revision that a new watcher wants; the store may already be ahead of what was published. */
     long firstWanted(long startRevision) {
-        return startRevision != 0 ? startRevision : Math.max(history.revision(), current) + 1;
+        // etcd 3.4 accepts -1 until the first compaction, and finds no earlier event for it.
+        boolean now = startRevision == 0 || (startRevision == -1 && history.compactRevision() < 0);
+        return now ? Math.max(history.revision(), current) + 1 : startRevision;
     }
 
     /** The lowest revision that may be reported to a new watcher as progress: its client already knows this one. */

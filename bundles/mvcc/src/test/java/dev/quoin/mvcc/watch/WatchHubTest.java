@@ -190,7 +190,8 @@ class WatchHubTest {
         long first = stream.create(key("a", -1));
         long lost = stream.create(key("a", -2));
         rounds();
-        assertThat(listener.seen(first)).containsExactly("PUT a=1@2");
+        put("a", "2");
+        assertThat(listener.seen(first)).containsExactly("PUT a=2@3");
         assertThat(listener.compacted).containsExactly(Map.entry(lost, -1L));
     }
 

@@ -129,7 +129,7 @@ final class ResumingWatchStream implements WatchStream {
             throw new DuplicateWatchIdException();
         }
         Watcher watcher = new Watcher(spec, store.compactRevision());
-        next.put(id, spec.startRevision() != 0 ? spec.startRevision() : store.revision() + 1);
+        next.put(id, spec.startRevision() > 0 ? spec.startRevision() : store.revision() + 1);
         try {
             // Id 0 asks the store to choose, and its first choice is 0. There is no other way to request that id.
             stream.create(at(spec, id, spec.startRevision()));
