@@ -52,7 +52,7 @@ final class FeatureChoiceTest {
     void thePageOfDistributionsNamesFeaturesThatThereAre() throws IOException {
         String page = Files.readString(Path.of(System.getProperty("quoin.docs"), "custom-distributions.md"));
         Set<String> known = new HashSet<>(new Features().needed("quoin"));
-        known.addAll(List.of("singleton", "cluster-config", "rsa-discovery", "oidc", "deploy"));
+        known.addAll(List.of("singleton", "cluster-config", "rsa-discovery", "oidc", "deploy", "storage-rocksdb"));
         List<String> named = page.lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("\\|", -1)[1])
