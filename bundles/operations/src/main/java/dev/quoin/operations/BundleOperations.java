@@ -94,7 +94,7 @@ final class BundleOperations implements Operations, StatusProblems {
     }
 
     private String reason() {
-        String absence = tools.missing.reason();
+        String absence = tools.missing.fullReason();
         String step = tools.tracker.waitingFor();
         if (!step.isEmpty()) {
             return absence.isEmpty() ? "starting: " + step : absence + "; " + step;

@@ -1,5 +1,6 @@
 package dev.quoin.operations;
 
+import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Member;
 import dev.quoin.operations.admin.AdminSocket;
@@ -41,6 +42,7 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceListener;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.hooks.resolver.ResolverHookFactory;
@@ -141,9 +143,22 @@ final class OperationsWiring implements AutoCloseable {
         socketDirectory = Path.of(directory(config));
         socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
-        Consumer<String> failed = readiness::failed;
+        Consumer<String> failed = reason -> {
+            missing.failureIsPrivate(hasThirdPartyEngine());
+            readiness.failed(reason);
+        };
         failures = context.registerService(
                 Consumer.class.getName(), failed, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ENDS)));
+    }
+
+    private boolean hasThirdPartyEngine() {
+        try {
+            return context.getServiceReferences(BackendFactory.class, null).stream()
+                    .map(ServiceReference::getBundle)
+                    .anyMatch(bundle -> bundle == null || !InstalledBundles.isOurs(bundle));
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static @Nullable Path path(BundleContext context, String property) {

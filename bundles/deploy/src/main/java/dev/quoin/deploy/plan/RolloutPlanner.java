@@ -66,6 +66,23 @@ public record RolloutPlanner(
         return !turns.returning() || self.progress().holdsClients() || self.learner() || othersAreHealthy();
     }
 
+    /**
+     * Returns whether this member's failure undoes a rollback, which it does only if most voters then have failed at it. A member that
+     * cannot run what is in force serves no clients, so such a rollback would take the cluster from them.
+     */
+    public boolean failureUndoesRollback() {
+        long failed = voters().filter(member -> member.equals(self) || hasFailed(member.progress()))
+                .count();
+        return 2 * failed > voters().filter(Peer::follows).count();
+    }
+
+    private boolean hasFailed(Progress theirs) {
+        return theirs.phase() == Phase.BLOCKED
+                && theirs.digest().equals(self.progress().digest())
+                && !theirs.stuck()
+                && !theirs.activity().endsWith(NO_QUORUM);
+    }
+
     private boolean isComplete() {
         return others.stream().noneMatch(other -> hasWork(other) || isAwaited(other))
                 && (turns.returning() || turns.silent().isEmpty())

@@ -45,6 +45,7 @@ public final class Reconciler {
     private String death = "";
 
     private boolean stuckInReturn;
+    private boolean undoesRollback;
     private long requests = -1;
     private long lastActive;
     private long nextPoll;
@@ -204,6 +205,7 @@ public final class Reconciler {
         RolloutPlanner planner = planner(view, others);
         RolloutPlanner.Action action = planner.next();
         if (action instanceof RolloutPlanner.TakeTurn turn) {
+            undoesRollback = planner.failureUndoesRollback();
             return takeTurn(view, turn.rollout(), planner.mayRestart());
         }
         activity = action instanceof RolloutPlanner.Wait wait ? wait.reason() : "";
@@ -299,8 +301,9 @@ public final class Reconciler {
         boolean stuck = deployment.isReturn(store.get().outcome())
                 && !installation.stuck().isEmpty();
         stuckInReturn |= stuck && hadTurn;
+        boolean decides = !stuck && (undoesRollback || deployment.purpose() != Deployment.Purpose.ROLLBACK);
         // A member that came later may only not have heard yet that the rollout is complete.
-        if (store.get().outcome() == Outcome.ROLLING && deployment.members().contains(view.id()) && !stuck) {
+        if (store.get().outcome() == Outcome.ROLLING && deployment.members().contains(view.id()) && decides) {
             conclude(Outcome.FAILED, view.name() + ": " + reason);
             publish();
             if (hadTurn) {
@@ -313,14 +316,8 @@ public final class Reconciler {
     }
 
     private void block(Setback.Cause cause, String reason) throws IOException {
-        if (!reason.equals(setback.reason())) {
-            LOG.error(
-                    "this member cannot follow deployment {}, and will try again: {}",
-                    documents.current().serial(),
-                    reason);
-        }
         change = null;
-        setback.record(cause, reason, millis.getAsLong());
+        setback.record(documents.current().serial(), cause, reason, millis.getAsLong());
         installation.hold(List.of());
         if (!store.get().intent().step().isEmpty()) {
             store.save(store.get().at(""));

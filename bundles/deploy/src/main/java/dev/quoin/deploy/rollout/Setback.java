@@ -1,7 +1,11 @@
 package dev.quoin.deploy.rollout;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Why a member cannot follow its deployment at present, and when it tries again. One thread uses it. */
 final class Setback {
+    private static final Logger LOG = LoggerFactory.getLogger(Setback.class);
     private static final long DELAY_MILLIS_MIN = 2_000;
 
     /** The kinds of cause, each with the longest delay before the next attempt. */
@@ -28,7 +32,10 @@ final class Setback {
     private long retryAt;
     private long delay = DELAY_MILLIS_MIN;
 
-    void record(Cause kind, String text, long now) {
+    void record(long serial, Cause kind, String text, long now) {
+        if (!text.equals(reason)) {
+            LOG.error("this member cannot follow deployment {}, and will try again: {}", serial, text);
+        }
         cause = kind;
         reason = text;
         blocks = true;

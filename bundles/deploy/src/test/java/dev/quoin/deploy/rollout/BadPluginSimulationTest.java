@@ -138,6 +138,24 @@ final class BadPluginSimulationTest {
     }
 
     @Seeded(count = 2)
+    void aRollbackIsUndoneOnlyIfMostMembersFailAtIt(long seed) {
+        for (int size : SIZES) {
+            SimulatedCluster cluster = atSecond(seed, size);
+            cluster.members.subList(0, size / 2).forEach(member -> member.failsCheck = true);
+            cluster.publish(Deployment.Purpose.ROLLBACK, FIRST, SECOND);
+            cluster.run(300_000);
+            cluster.members.subList(size / 2, size).forEach(BadPluginSimulationTest::requireFirstFilter);
+            cluster.members.forEach(member -> member.failsCheck = false);
+            requireEnd(cluster, FIRST, Outcome.COMPLETE);
+
+            SimulatedCluster unable = atSecond(seed, size);
+            unable.members.forEach(member -> member.failsCheck = true);
+            unable.publish(Deployment.Purpose.ROLLBACK, FIRST, SECOND);
+            requireEnd(unable, SECOND, Outcome.FAILED);
+        }
+    }
+
+    @Seeded(count = 2)
     void aRollbackEndsATrial(long seed) {
         SimulatedCluster cluster = atFirst(seed, 3);
         SimulatedMember member = cluster.any();

@@ -21,6 +21,7 @@ public final class MissingBundles implements Absence {
     private final BundleNames stopped;
     private volatile List<String> missing = List.of();
     private volatile boolean replacing;
+    private volatile boolean failureIsPrivate;
     private volatile Supplier<String> stuck = () -> "";
 
     /**
@@ -44,13 +45,28 @@ public final class MissingBundles implements Absence {
 
     @Override
     public String reason() {
+        return reason(!failureIsPrivate);
+    }
+
+    /** As {@link #reason()}, for the member's operator: it always has the cause of a failure. */
+    public String fullReason() {
+        return reason(true);
+    }
+
+    /** Sets whether the member's failure may quote a third party's code, whose text is not shown without a login. */
+    public void failureIsPrivate(boolean now) {
+        failureIsPrivate = now;
+    }
+
+    private String reason(boolean withCause) {
         List<String> now = missing;
         if (replacing) {
             return "a bundle is being replaced, try again";
         }
         if (now.isEmpty()) {
             String gaveUp = failure.get();
-            return gaveUp.isEmpty() ? "" : "the member failed: " + Secrets.mask(gaveUp);
+            String cause = withCause ? Secrets.mask(gaveUp) : "its log and 'quoin status' show why";
+            return gaveUp.isEmpty() ? "" : "the member failed: " + cause;
         }
         if (now.get(0).startsWith(UnsatisfiedReferences.ENGINE)) {
             String engine = now.get(0).substring(UnsatisfiedReferences.ENGINE.length());

@@ -87,7 +87,7 @@ public final class StartStop {
 
     private String member(RunningOperation operation) throws OperationException {
         if (!missing.missing().isEmpty()) {
-            return "; the member is not serving: " + missing.reason();
+            return "; the member is not serving: " + missing.fullReason();
         }
         operation.now("starting the member");
         String failure = readiness.await(Readiness.Goal.SERVING, readiness::failure);
@@ -142,7 +142,7 @@ public final class StartStop {
         missing.stopped(name, true);
         missing.look();
         if (!missing.missing().isEmpty()) {
-            return "stopped; the member is not serving: " + missing.reason();
+            return "stopped; the member is not serving: " + missing.fullReason();
         }
         return BundleDependencies.exportsToOthers(bundle) ? "stopped; its exported packages remain in use" : "stopped";
     }

@@ -38,6 +38,14 @@ final class MissingBundlesTest {
     }
 
     @Test
+    void aFailureThatMayQuoteAThirdPartyIsShownOnlyToTheOperator() {
+        failure = "cannot reach db://app:plum@db";
+        missing.failureIsPrivate(true);
+        assertThat(missing.reason()).contains("quoin status").doesNotContain("plum");
+        assertThat(missing.fullReason()).contains(failure);
+    }
+
+    @Test
     void whatIsWithheldIsMissingUntilItIsGivenBack() {
         missing.withhold("dev.quoin.peer");
         assertThat(missing.missing()).containsExactly("dev.quoin.peer");

@@ -14,7 +14,6 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.access.filter.ClientRequest;
 import dev.quoin.server.access.filter.FilterChain;
-import dev.quoin.server.access.login.Authenticators;
 import dev.quoin.server.access.login.ExternalLogins;
 import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.access.policy.Requirement;
@@ -243,7 +242,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         if (refusal == null) {
             permitted(call, state, reply, serve);
         } else if (logins.awaitsAuthenticator(Authorizer.token(call.caller()))) {
-            reply.failed(Authenticators.notStarted());
+            logins.awaitAuthenticator(reply, () -> admit(call, reply, serve));
         } else {
             reply.failed(refused(call, refusal));
         }

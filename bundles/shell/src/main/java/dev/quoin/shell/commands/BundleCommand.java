@@ -72,7 +72,7 @@ final class BundleCommand implements Runnable {
             throws Exception {
         UpdateBundleRequest request = UpdateBundleRequest.newBuilder()
                 .setName(name)
-                .setFile(file.isEmpty() ? "" : Path.of(file).toAbsolutePath().toString())
+                .setFile(file.isEmpty() ? "" : checked(Path.of(file)))
                 .build();
         return quoin.target.carryOut(stub -> stub.updateBundle(request));
     }
@@ -94,7 +94,7 @@ final class BundleCommand implements Runnable {
     int install(@Parameters(paramLabel = "FILE", arity = "1..*", description = "A bundle's jar.") List<Path> files)
             throws Exception {
         InstallBundlesRequest.Builder request = InstallBundlesRequest.newBuilder();
-        files.forEach(file -> request.addFiles(file.toAbsolutePath().toString()));
+        files.forEach(file -> request.addFiles(checked(file)));
         return quoin.target.carryOut(stub -> stub.installBundles(request.build()));
     }
 
@@ -104,5 +104,12 @@ final class BundleCommand implements Runnable {
     int uninstall(@Parameters(paramLabel = "NAME") String name) throws Exception {
         BundleRequest request = BundleRequest.newBuilder().setName(name).build();
         return quoin.target.carryOut(stub -> stub.uninstallBundle(request));
+    }
+
+    /** Prints the warnings about a jar, and returns its absolute path. */
+    private String checked(Path jar) {
+        quoin.warnings(jar).forEach(line -> quoin.errors().println("Warning: " + line + "."));
+        quoin.errors().flush();
+        return jar.toAbsolutePath().toString();
     }
 }

@@ -7,6 +7,8 @@ import dev.quoin.rpc.admin.FollowRequest;
 import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,6 +42,11 @@ public abstract class QuoinCommand implements Runnable {
 
     /** Called before an operation that can be canceled begins. */
     protected void cancellable(Supplier<Connection> member, ProgressView view) {}
+
+    /** Returns the warnings about a jar that is about to be installed. */
+    protected List<String> warnings(Path jar) {
+        return List.of();
+    }
 
     /** Whether {@code -w json} was given. */
     public final boolean isJson() {

@@ -77,7 +77,9 @@ final class DeployBadPluginsTest {
         }
         return Stream.concat(
                         rows.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
-                        Stream.of(DynamicTest.dynamicTest("rollback", this::rollBackWithOneMemberDown)))
+                        Stream.of(
+                                DynamicTest.dynamicTest("healthy", this::changeWithoutAFailedRequest),
+                                DynamicTest.dynamicTest("rollback", this::rollBackWithOneMemberDown)))
                 .filter(row -> row.getDisplayName().matches(System.getProperty("rows", ".*")));
     }
 
@@ -153,6 +155,12 @@ final class DeployBadPluginsTest {
                 "(its process ended|it stopped answering) in its turn"
                         + (row.matches("(filter|authenticator) request .*") ? "|did not answer in time" : "");
         };
+    }
+
+    private void changeWithoutAFailedRequest() throws IOException {
+        deployer.succeeds("apply", bundle.file(2, "", "trial: 1s"));
+        deployer.succeeds("rollback");
+        assertThat(load.takeFailures()).isEmpty();
     }
 
     private void rollBackWithOneMemberDown() throws IOException {

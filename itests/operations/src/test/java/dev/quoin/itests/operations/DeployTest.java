@@ -94,7 +94,7 @@ final class DeployTest {
             deployer.awaitConverged();
 
             Files.copy(other.publicKey(), deployer.publicKey(), StandardCopyOption.REPLACE_EXISTING);
-            assertThat(deployer.fails("apply", file)).contains("not signed by a key");
+            assertThat(deployer.fails("apply", deployer.text("bundles: []"))).contains("not signed by a key");
             deployer.use(other.signingKey());
             deployer.succeeds("apply", deployer.text("bundles: []"));
             client.put("forbidden/a", "v");

@@ -49,7 +49,7 @@ final class PluginTrialTest {
                             member,
                             () -> member.tryQuoin("bundle", "update", BadBundle.NAME, jar)
                                     .text()))
-                    .contains("failed on a request", "rolled back");
+                    .contains("nor contains the package com.example.codec", "failed on a request", "rolled back");
 
             assertThat(member.post("/v3/kv/range", "{\"key\":\"YQ==\",\"range_end\":\"eg==\"}"))
                     .doesNotContain("kvs");

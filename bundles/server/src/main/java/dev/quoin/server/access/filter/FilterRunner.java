@@ -59,6 +59,9 @@ final class FilterRunner implements AutoCloseable {
     /** The number of ticks at which a thread was in the filter's code. */
     private long busyTicks;
 
+    /** The last tick at which a request that had been held left a queue. The filter is not to blame for the wait behind those. */
+    private long backlogTick = -2 * WAITING_TICKS_MAX;
+
     private long warnedAt = -WARNING_TICKS_MIN;
     private boolean closed;
 
@@ -167,12 +170,22 @@ final class FilterRunner implements AutoCloseable {
     private synchronized @Nullable Check begin(UserQueue queue) {
         Check check = queue.waiting.poll();
         if (check != null) {
+            dequeued(check);
             check.lastTick = ticks + RUNNING_TICKS_MAX;
             check.firstTick = ticks;
             running.add(check);
             onThreads.add(check);
         }
         return check;
+    }
+
+    private void dequeued(Check check) {
+        backlogTick = check.passage.heldMillis > 0 ? ticks : backlogTick;
+    }
+
+    /** The threads also serve the requests that have passed, and the filter is not to blame for that time. */
+    private boolean waitedForFilter(Check check) {
+        return busyTicks - check.busyTicksBefore > WAITING_TICKS_MAX / 2 && ticks - backlogTick > 2 * WAITING_TICKS_MAX;
     }
 
     private synchronized boolean needsAnotherTurn(UserQueue queue) {
@@ -255,9 +268,8 @@ final class FilterRunner implements AutoCloseable {
                 while (!queue.waiting.isEmpty() && queue.waiting.element().lastTick < ticks) {
                     Check check = queue.waiting.remove();
                     late.add(check);
-                    // These threads also serve the requests that have passed, and the filter is not to blame for that
-                    // time.
-                    failures += busyTicks - check.busyTicksBefore > WAITING_TICKS_MAX / 2 ? 1 : 0;
+                    dequeued(check);
+                    failures += waitedForFilter(check) ? 1 : 0;
                 }
             }
         }

@@ -26,12 +26,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registered authenticators, in the order of their ranking. It outlasts restarts of the member. Any thread.
  *
- * <p>One that an update has unregistered keeps its place with a closed runner, until it is back or the update is over. Its callers get
- * {@code UNAVAILABLE} meanwhile, because clients give up their watches and logins on a refusal. The same holds while an
+ * <p>One that an update has unregistered keeps its place with a closed runner, until it is back or the update is over. Its callers wait
+ * for a while and then get {@code UNAVAILABLE}, because clients give up their watches and logins on a refusal. The same holds while an
  * authenticator's component is declared and not registered: it may need a serving member in order to start.
  */
 public final class Authenticators implements AutoCloseable {
     static final long REVIEW_MILLIS = 200;
+
+    /** For how long after an authenticator has left its callers wait for its return. */
+    static final long HOLD_MILLIS = 10_000;
 
     private static final Comparator<Ranked> ORDER =
             Comparator.comparingInt(Ranked::ranking).reversed().thenComparingLong(each -> each.runner.serviceId);
@@ -51,6 +54,10 @@ public final class Authenticators implements AutoCloseable {
     private final Set<DeclaredComponent> expected = new HashSet<>();
     private final Set<Long> boundComponents = new HashSet<>();
     private long removals;
+    private long holdMillisLeft;
+
+    /** The calls that wait for an authenticator to return. {@link ExternalLogins} limits their number. */
+    private final List<Runnable> held = new ArrayList<>();
 
     private record Ranked(int ranking, AuthenticatorRunner runner, boolean registered) {}
 
@@ -100,6 +107,9 @@ public final class Authenticators implements AutoCloseable {
             boundComponents.remove(componentId(properties));
             returning.ifPresent(expected::add);
             removals++;
+            if (inUpdate || returning.isPresent()) {
+                holdMillisLeft = HOLD_MILLIS;
+            }
             changed();
         }
         gone.ifPresent(AuthenticatorRunner::close);
@@ -127,9 +137,31 @@ public final class Authenticators implements AutoCloseable {
             if (removals == removalsBefore) {
                 gone.forEach(expected::remove);
             }
+            holdMillisLeft -= REVIEW_MILLIS;
             changed();
         }
+        dropUnregistered();
+        takeReleased().forEach(Runnable::run);
         return false;
+    }
+
+    /** Runs {@code retry} later and returns true if an authenticator has just left in order to return. */
+    synchronized boolean hold(Runnable retry) {
+        return !closed && holdMillisLeft > 0 && held.add(retry);
+    }
+
+    private synchronized List<Runnable> takeReleased() {
+        if (!closed && holdMillisLeft > 0 && isAnyAbsent()) {
+            return List.of();
+        }
+        holdMillisLeft = 0;
+        List<Runnable> released = List.copyOf(held);
+        held.clear();
+        return released;
+    }
+
+    private synchronized boolean isAnyAbsent() {
+        return !expected.isEmpty() || !all.stream().allMatch(Ranked::registered);
     }
 
     private synchronized Set<Long> bound() {
@@ -138,7 +170,7 @@ public final class Authenticators implements AutoCloseable {
 
     private void changed() {
         any = !all.isEmpty() || !expected.isEmpty();
-        if (!expected.isEmpty()) {
+        if (!expected.isEmpty() || holdMillisLeft > 0) {
             reviews.wake();
         }
     }
@@ -170,9 +202,7 @@ public final class Authenticators implements AutoCloseable {
     /** Whether an authenticator is absent and expected back. */
     boolean anyExpected() {
         dropUnregistered();
-        synchronized (this) {
-            return !expected.isEmpty() || !all.stream().allMatch(Ranked::registered);
-        }
+        return isAnyAbsent();
     }
 
     boolean isEmpty() {
@@ -208,6 +238,11 @@ public final class Authenticators implements AutoCloseable {
     /** Completes with the first grant. Without one it fails like the first authenticator that failed, or completes with empty. */
     CompletableFuture<Optional<Grant>> ask(Credentials credentials) {
         CompletableFuture<Optional<Grant>> answer = new CompletableFuture<>();
+        ask(credentials, answer);
+        return answer;
+    }
+
+    private void ask(Credentials credentials, CompletableFuture<Optional<Grant>> answer) {
         dropUnregistered();
         List<Ranked> asked;
         boolean complete;
@@ -216,10 +251,9 @@ public final class Authenticators implements AutoCloseable {
             complete = expected.isEmpty();
         }
         ask(asked.iterator(), credentials, complete ? null : notStarted(), answer);
-        return answer;
     }
 
-    private static void ask(
+    private void ask(
             Iterator<Ranked> rest,
             Credentials credentials,
             @Nullable Throwable failed,
@@ -234,7 +268,7 @@ public final class Authenticators implements AutoCloseable {
             });
         } else if (failed == null) {
             answer.complete(Optional.empty());
-        } else {
+        } else if (!hold(() -> ask(credentials, answer))) {
             answer.completeExceptionally(failed);
         }
     }
@@ -255,6 +289,7 @@ public final class Authenticators implements AutoCloseable {
     public void close() {
         closed = true;
         reviews.close();
+        takeReleased().forEach(Runnable::run);
     }
 
     private static long componentId(Map<String, ?> properties) {

@@ -97,6 +97,17 @@ public final class ExternalLogins implements AutoCloseable {
                 && authenticators.anyExpected();
     }
 
+    /** Runs {@code retry} once an authenticator that has just left is back or overdue. Otherwise it fails the reply. */
+    public void awaitAuthenticator(Reply<?> reply, Runnable retry) {
+        if (enter(reply)) {
+            CompletableFuture<Optional<Grant>> back = new CompletableFuture<>();
+            whenAnswered(back, reply, none -> retry.run());
+            if (!authenticators.hold(() -> back.complete(Optional.empty()))) {
+                back.completeExceptionally(Authenticators.notStarted());
+            }
+        }
+    }
+
     /** The subject that an authenticator gave for a token, or the empty string. */
     public String subject(String token) {
         GrantCache.Entry known = token.isEmpty() ? null : find(token);

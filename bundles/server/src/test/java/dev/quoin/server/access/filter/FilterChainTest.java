@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -160,6 +161,19 @@ class FilterChainTest {
 
         assertRefused(send("alice", "Put", PUT), EtcdError.Code.UNAVAILABLE, "did not answer in time");
         assertThat(chain.counters().get(0).problem()).isEmpty();
+    }
+
+    @Test
+    void theBacklogOfHeldRequestsIsNoFailureOfTheFilter() {
+        add(request -> LockSupport.parkNanos(Duration.ofMillis(20).toNanos()), Map.of());
+        CallCounter calls = chain.counters().get(0);
+        chain.putDeploymentGate(Map.of(FilterTrial.CHANGING, new String[] {calls.bundle()}));
+        send(5_000, "alice");
+        var last = send("alice", "Put", PUT);
+        chain.putDeploymentGate(Map.of());
+
+        assertRefused(last, EtcdError.Code.UNAVAILABLE, "did not answer in time");
+        assertThat(calls.problem()).isEmpty();
     }
 
     @Test

@@ -235,17 +235,36 @@ class ExternalLoginsTest {
     }
 
     @Test
-    void whileAnAuthenticatorIsUpdatedItsCallersAreToldToTryAgain() {
+    void whileAnAuthenticatorIsUpdatedItsCallersWaitAndAreThenToldToTryAgain() {
         use("of:alice");
         updating = true;
         authenticators.remove(FIRST);
         assertThat(logins.hasAuthenticators()).isTrue();
         assertThat(logins.identify(auth.state(), "of:alice")).isNull();
+        RecordedReply<String> held = use("of:alice");
+        executors.pass(Duration.ofMillis(Authenticators.HOLD_MILLIS));
+        assertThat(held.code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
         assertThat(use("of:alice").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
 
         authenticators.put(byName, Map.of("service.id", 2L));
         assertThat(use("of:alice").response()).isEqualTo("alice");
         assertThat(use("other").response()).isEmpty();
+    }
+
+    @Test
+    void theNewVersionOfAnAuthenticatorAnswersTheCallsThatWaited() {
+        updating = true;
+        authenticators.remove(FIRST);
+        RecordedReply<String> bearer = use("of:alice");
+        RecordedReply<String> session = new RecordedReply<>();
+        logins.awaitAuthenticator(
+                session, () -> session.done(authenticators.states().values().toString()));
+        executors.pass(Duration.ofSeconds(1));
+        authenticators.put(byName, Map.of("service.id", 2L));
+        executors.pass(Duration.ofMillis(Authenticators.REVIEW_MILLIS));
+
+        assertThat(bearer.response()).isEqualTo("alice");
+        assertThat(session.response()).isEqualTo("[active]");
     }
 
     @Test

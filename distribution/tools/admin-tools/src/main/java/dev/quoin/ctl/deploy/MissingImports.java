@@ -17,8 +17,9 @@ import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the packages that a bundle's classes use, and that it neither imports nor contains. Such a bundle starts, and fails later. */
-final class MissingImports {
+public final class MissingImports {
     private static final int CLASS_BYTES_MAX = 16 << 20;
+    public static final String UNREADABLE = "cannot check the imports of ";
     private static final int SHOWN_MAX = 10;
 
     private final UsedPackages used = new UsedPackages();
@@ -27,7 +28,7 @@ final class MissingImports {
     private MissingImports() {}
 
     /** Returns a warning for each such package. */
-    static List<String> of(Path jar) {
+    public static List<String> of(Path jar) {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(jar))) {
             Attributes headers = Artifact.headers(jar);
             if (headers.getValue("Require-Bundle") != null) {
@@ -38,7 +39,7 @@ final class MissingImports {
             search.read(new ZipInputStream(in), names(headers.getValue("Bundle-ClassPath")));
             return search.warnings(String.valueOf(jar.getFileName()), headers);
         } catch (IOException | RuntimeException e) {
-            return List.of("cannot check the imports of " + jar.getFileName() + ": " + e);
+            return List.of(UNREADABLE + jar.getFileName() + ": " + e);
         }
     }
 

@@ -7,12 +7,14 @@ import dev.quoin.ctl.application.SingletonCommand;
 import dev.quoin.ctl.archive.ArchiveCommand;
 import dev.quoin.ctl.cluster.ClusterCommand;
 import dev.quoin.ctl.deploy.DeployCommand;
+import dev.quoin.ctl.deploy.MissingImports;
 import dev.quoin.ctl.limit.LimitCommand;
 import dev.quoin.shell.commands.AdminException;
 import dev.quoin.shell.commands.Connection;
 import dev.quoin.shell.commands.ProgressView;
 import dev.quoin.shell.commands.QuoinCommand;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -81,6 +83,15 @@ public final class Quoin extends QuoinCommand {
         } catch (CommandException e) {
             throw new AdminException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** The member itself says what is wrong with a file that is no bundle. */
+    @Override
+    protected List<String> warnings(Path jar) {
+        return MissingImports.of(jar).stream()
+                .filter(line -> !line.startsWith(MissingImports.UNREADABLE))
+                .map(Commands::printable)
+                .toList();
     }
 
     /** As {@code bin/quoin} has found out: JVMs report it in different ways. */
