@@ -207,8 +207,8 @@ final class RolloutRun {
                 check.lines().forEach(line -> say("  " + line));
             }
         });
-        if (rollback && refusals.size() < names.size()) {
-            // The way back does not depend on the member that the plugin has broken.
+        if (rollback && checks.values().stream().anyMatch(check -> check.state() != Check.State.REFUSED)) {
+            // The way back does not depend on a member that the plugin has broken, nor on those that it slows down.
             refusals.forEach(line -> say("Warning: " + line));
         } else if (!refusals.isEmpty()) {
             throw new DeployException("the check failed, and nothing was changed:\n  " + String.join("\n  ", refusals));
