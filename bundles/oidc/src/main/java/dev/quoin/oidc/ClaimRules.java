@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides by the claims of a verified token whether it is meant for this cluster, and which user it gets.
  *
+ * @param trustedAudiences the further audiences that a token may have; if there are none, it may have any
  * @param required claims, each with a value that it must have
  * @param groups groups with their users, in order of precedence; if there are none, the name claim gives the user
  */
 record ClaimRules(
         String audienceClaim,
         List<String> audiences,
+        List<String> trustedAudiences,
         List<Map.Entry<String, String>> required,
         String nameClaim,
         String prefix,
@@ -30,6 +32,12 @@ record ClaimRules(
     /** Returns the login, or throws an exception whose message names the claim that does not fit. */
     Authentication apply(Map<String, ?> claims, Instant expires) throws BadJOSEException {
         expect(claims, audienceClaim, audiences);
+        for (String audience : values(claims, audienceClaim)) {
+            if (!trustedAudiences.isEmpty() && !audiences.contains(audience) && !trustedAudiences.contains(audience)) {
+                throw new BadJOSEException(
+                        "the claim " + audienceClaim + " also has " + audience + ", which is no trusted-audience");
+            }
+        }
         for (Map.Entry<String, String> claim : required) {
             expect(claims, claim.getKey(), List.of(claim.getValue()));
         }

@@ -9,12 +9,13 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /** One entry of {@code --oidc-issuers}. A URL or file that is not given is empty. Several entries may have the same issuer. */
-record IssuerOptions(String url, String jwksUrl, String caFile, String tokenFile, ClaimRules rules) {
+record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCas, String tokenFile, ClaimRules rules) {
     private static final int ENTRIES_MAX = 256;
     private static final List<String> NAMES = List.of(
             "url",
             "audience",
             "audience-claim",
+            "trusted-audience",
             "require",
             "claim",
             "prefix",
@@ -22,8 +23,9 @@ record IssuerOptions(String url, String jwksUrl, String caFile, String tokenFile
             "group",
             "jwks-url",
             "ca-file",
+            "system-cas",
             "token-file");
-    private static final List<String> REPEATABLE = List.of("audience", "require", "group");
+    private static final List<String> REPEATABLE = List.of("audience", "trusted-audience", "require", "group");
 
     /** Parses {@code name=value} options, with commas between them and semicolons between entries. */
     static List<IssuerOptions> parse(String text) {
@@ -33,7 +35,7 @@ record IssuerOptions(String url, String jwksUrl, String caFile, String tokenFile
                 IssuerOptions issuer = parseOne(part);
                 require(
                         issuers.stream().allMatch(other -> !other.url.equals(issuer.url) || other.hasSameKeys(issuer)),
-                        issuer.url + " is given twice, with a different jwks-url, ca-file or token-file");
+                        issuer.url + " is given twice, with a different jwks-url, ca-file, system-cas or token-file");
                 require(issuers.size() < ENTRIES_MAX, "there are more than " + ENTRIES_MAX + " entries");
                 issuers.add(issuer);
             }
@@ -46,6 +48,7 @@ record IssuerOptions(String url, String jwksUrl, String caFile, String tokenFile
         return url.equals(other.url)
                 && jwksUrl.equals(other.jwksUrl)
                 && caFile.equals(other.caFile)
+                && systemCas == other.systemCas
                 && tokenFile.equals(other.tokenFile);
     }
 
@@ -66,6 +69,7 @@ record IssuerOptions(String url, String jwksUrl, String caFile, String tokenFile
         ClaimRules rules = new ClaimRules(
                 one.apply("audience-claim", "aud"),
                 List.copyOf(all.apply("audience")),
+                List.copyOf(all.apply("trusted-audience")),
                 all.apply("require").stream()
                         .map(pair -> split(pair, pair.indexOf('='), "require=CLAIM=VALUE"))
                         .toList(),
@@ -75,10 +79,17 @@ record IssuerOptions(String url, String jwksUrl, String caFile, String tokenFile
                 all.apply("group").stream()
                         .map(pair -> split(pair, pair.lastIndexOf('='), "group=GROUP=USER"))
                         .toList());
+        boolean hasCaFile = !one.apply("ca-file", "").isEmpty();
+        String systemCas = one.apply("system-cas", String.valueOf(!hasCaFile));
+        require(
+                systemCas.equals("true") || (systemCas.equals("false") && hasCaFile),
+                "system-cas must be true, or false together with a ca-file");
+        require(!rules.trustedAudiences().contains(""), "trusted-audience needs a value");
         IssuerOptions issuer = new IssuerOptions(
                 one.apply("url", ""),
                 one.apply("jwks-url", ""),
                 one.apply("ca-file", ""),
+                systemCas.equals("true"),
                 one.apply("token-file", ""),
                 rules);
         require(

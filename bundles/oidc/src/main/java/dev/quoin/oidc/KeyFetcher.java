@@ -4,22 +4,30 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyOperation;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import dev.quoin.gocompat.http.OutboundHttp;
 import dev.quoin.gocompat.http.OutboundResponse;
+import dev.quoin.gocompat.pem.Pem;
+import dev.quoin.gocompat.pem.SystemAuthorities;
 import dev.quoin.gocompat.token.TokenFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +49,7 @@ final class KeyFetcher implements Callable<JWKSet> {
 
     private final IssuerOptions issuer;
     private final Duration idleTimeout;
+    private final Map<String, String> environment;
     private volatile List<String> lastSkipped = List.of();
 
     /** The issuer's discovery document contradicts the setting, which no outage explains. */
@@ -53,6 +62,11 @@ final class KeyFetcher implements Callable<JWKSet> {
     }
 
     KeyFetcher(IssuerOptions issuer, Duration idleTimeout) {
+        this(issuer, idleTimeout, System.getenv());
+    }
+
+    KeyFetcher(IssuerOptions issuer, Duration idleTimeout, Map<String, String> environment) {
+        this.environment = environment;
         this.issuer = issuer;
         this.idleTimeout = idleTimeout;
     }
@@ -60,7 +74,9 @@ final class KeyFetcher implements Callable<JWKSet> {
     /** Throws if the CA file or the token file cannot be used. It does not call the issuer. */
     void checkFiles() throws IOException {
         if (!issuer.caFile().isEmpty()) {
-            http().loadAuthorities();
+            new OutboundHttp(environment, idleTimeout)
+                    .withCaFile(issuer.caFile())
+                    .loadAuthorities();
         }
         var unused = headers();
     }
@@ -90,7 +106,18 @@ final class KeyFetcher implements Callable<JWKSet> {
                     .log("skipped keys of an OIDC issuer");
         }
         lastSkipped = skipped;
+        usable.removeIf(key -> !isForSignatures(key));
         return new JWKSet(usable).toPublicJWKSet();
+    }
+
+    /** RFC 7517, 4.2 and 4.3. Some issuers publish the operations of the private key, so {@code sign} counts too. */
+    private static boolean isForSignatures(JWK key) {
+        Set<KeyOperation> operations = key.getKeyOperations();
+        return !KeyUse.ENCRYPTION.equals(key.getKeyUse())
+                && (operations == null
+                        || operations.isEmpty()
+                        || operations.contains(KeyOperation.VERIFY)
+                        || operations.contains(KeyOperation.SIGN));
     }
 
     private static JWK parseKey(@Nullable Object published) throws ParseException {
@@ -144,11 +171,29 @@ final class KeyFetcher implements Callable<JWKSet> {
                 }
             }
             return JSONObjectUtils.parse(body.toString(UTF_8));
+        } catch (SSLHandshakeException e) {
+            if (issuer.systemCas()) {
+                throw e;
+            }
+            throw new IOException(
+                    url + ": " + e.getMessage()
+                            + "; only ca-file is trusted, so for a public issuer remove it or add system-cas=true",
+                    e);
         }
     }
 
-    private OutboundHttp http() {
-        return new OutboundHttp(System.getenv(), idleTimeout).withCaFile(issuer.caFile());
+    private OutboundHttp http() throws IOException {
+        OutboundHttp http = new OutboundHttp(environment, idleTimeout);
+        if (issuer.caFile().isEmpty() || !issuer.systemCas()) {
+            return http.withCaFile(issuer.caFile());
+        }
+        try {
+            List<X509Certificate> trusted = new ArrayList<>(Pem.certificates(Path.of(issuer.caFile())));
+            trusted.addAll(SystemAuthorities.of(environment));
+            return http.withAuthorities(trusted);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot read the trusted authorities: " + e.getMessage(), e);
+        }
     }
 
     private Map<String, List<String>> headers() throws IOException {

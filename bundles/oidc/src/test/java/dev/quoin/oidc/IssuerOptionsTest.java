@@ -22,8 +22,9 @@ class IssuerOptionsTest {
     void readsSeveralIssuers() {
         assertThat(IssuerOptions.parse(TWO))
                 .containsExactly(
-                        new IssuerOptions("https://a.example/?x=1", "", "", "", rules("etcd", "sub", "")),
-                        new IssuerOptions("cluster", "https://b.example/k", "ca", "t", rules("b", "email", "b:")));
+                        new IssuerOptions("https://a.example/?x=1", "", "", true, "", rules("etcd", "sub", "")),
+                        new IssuerOptions(
+                                "cluster", "https://b.example/k", "ca", false, "t", rules("b", "email", "b:")));
         assertThat(IssuerOptions.parse("")).isEmpty();
     }
 
@@ -39,6 +40,9 @@ class IssuerOptionsTest {
             url=https://a.example,audience=a,group=ops=                           | group=GROUP=USER
             url=https://a.example,audience=a,groups-claim=roles                   | at least one group
             url=https://a.example,audience=a,claim=                               | name of a claim
+            url=https://a.example,audience=a,system-cas=false                     | together with a ca-file
+            url=https://a.example,audience=a,ca-file=c,system-cas=yes             | must be true
+            url=https://a.example,audience=a,trusted-audience=                    | needs a value
             url=http://a.example,audience=etcd                                    | neither an https URL
             url=http://127.0.0.1.example,audience=etcd                            | neither an https URL
             url=https://a.example,audience=etcd,jwks-url=file:///keys             | neither an https URL
@@ -50,7 +54,7 @@ class IssuerOptionsTest {
     }
 
     private static ClaimRules rules(String audience, String claim, String prefix) {
-        return new ClaimRules("aud", List.of(audience), List.of(), claim, prefix, "groups", List.of());
+        return new ClaimRules("aud", List.of(audience), List.of(), List.of(), claim, prefix, "groups", List.of());
     }
 
     @Seeded

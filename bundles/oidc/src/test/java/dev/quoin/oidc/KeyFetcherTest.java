@@ -7,13 +7,20 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyFetcherTest {
     private MockIssuer issuer;
@@ -75,6 +82,48 @@ class KeyFetcherTest {
 
         issuer.pages.put("/keys", "{\"error\": \"maintenance\"}");
         assertThatThrownBy(fetcher("")::call).hasMessageContaining("no key set");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "use":"enc" | 0
+            "key_ops":["encrypt","wrapKey"] | 0
+            "use":"sig" | 1
+            "key_ops":["verify"] | 1
+            "key_ops":["sign"] | 1
+            """)
+    void aKeyForEncryptionOnlyIsNotUsed(String purpose, int usable) throws Exception {
+        String key = new ECKeyGenerator(Curve.P_256).generate().toPublicJWK().toString();
+        issuer.pages.put("/keys", "{\"keys\": [{" + purpose + "," + key.substring(1) + "]}");
+        assertThat(fetcher("").call().getKeys()).hasSize(usable);
+    }
+
+    @Test
+    void theSystemsAuthoritiesCountBesideACaFileOnlyIfAsked(@TempDir Path directory) throws Exception {
+        Path right = directory.resolve("right");
+        Path wrong = directory.resolve("wrong");
+        SelfSigned identity = SelfSigned.ecdsa(List.of("127.0.0.1"), 1, Instant.now());
+        identity.write(right, directory.resolve("right.key"));
+        SelfSigned.ecdsa(List.of("other"), 1, Instant.now()).write(wrong, directory.resolve("wrong.key"));
+        issuer.close();
+        issuer = MockIssuer.withTls(identity, new ECKeyGenerator(Curve.P_256).generate());
+
+        assertThatThrownBy(fetcher(",ca-file=" + wrong, right)::call).hasMessageContaining("add system-cas=true");
+        assertThat(fetcher("", right).call().getKeys()).hasSize(1);
+        assertThat(fetcher(",system-cas=true,ca-file=" + wrong, right).call().getKeys())
+                .hasSize(1);
+        assertThat(fetcher(",system-cas=true,ca-file=" + right, wrong).call().getKeys())
+                .hasSize(1);
+        assertThatThrownBy(fetcher(",system-cas=true,ca-file=" + wrong, wrong)::call)
+                .isInstanceOf(SSLHandshakeException.class);
+    }
+
+    private KeyFetcher fetcher(String more, Path systemAuthorities) {
+        return new KeyFetcher(
+                IssuerOptions.parse("url=" + issuer.url + ",audience=etcd" + more)
+                        .get(0),
+                KeyFetcher.IDLE_TIMEOUT,
+                Map.of("SSL_CERT_FILE", systemAuthorities.toString(), "SSL_CERT_DIR", systemAuthorities + ".none"));
     }
 
     private KeyFetcher fetcher(String more) {

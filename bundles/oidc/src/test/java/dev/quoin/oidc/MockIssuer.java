@@ -6,13 +6,21 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /** An issuer on loopback. A page that begins with a slash is a redirect. */
 final class MockIssuer implements AutoCloseable {
@@ -27,8 +35,26 @@ final class MockIssuer implements AutoCloseable {
     private final HttpServer server;
 
     MockIssuer(JWK... keys) throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        url = "http://127.0.0.1:" + server.getAddress().getPort();
+        this(HttpServer.create(), "http", keys);
+    }
+
+    static MockIssuer withTls(SelfSigned identity, JWK... keys) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("issuer", identity.key(), new char[0], new Certificate[] {identity.certificate()});
+        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        managers.init(store, new char[0]);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(managers.getKeyManagers(), null, null);
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(context));
+        return new MockIssuer(server, "https", keys);
+    }
+
+    private MockIssuer(HttpServer server, String scheme, JWK... keys) throws IOException {
+        this.server = server;
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        url = scheme + "://127.0.0.1:" + server.getAddress().getPort();
         pages.put(DISCOVERY, "{\"issuer\": \"%1$s\", \"jwks_uri\": \"%1$s/keys\"}".formatted(url));
         publish(keys);
         server.createContext("/", this::answer);
