@@ -3,6 +3,7 @@ package dev.quoin.endpoint;
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.endpoint.connection.ConnectionLimit;
+import dev.quoin.endpoint.connection.Spool;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.grpc.GrpcListener;
@@ -47,6 +48,8 @@ final class Endpoint implements AutoCloseable {
     private final ListenerContext context;
     private final Gate connections = new Gate();
     private final EventLoops loops;
+    private final TransferLimits clientLimits;
+    private final List<Channel> clientChannels = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> channels = new ArrayList<>();
     private final List<Path> sockets = new ArrayList<>();
@@ -54,6 +57,7 @@ final class Endpoint implements AutoCloseable {
     private Endpoint(EndpointSettings settings, ListenerContext context) {
         this.settings = settings;
         this.context = context;
+        this.clientLimits = TransferLimits.clients(2 * settings.limits().messageBytesMax(), context.budget());
         this.loops = EventLoops.start();
     }
 
@@ -72,12 +76,24 @@ final class Endpoint implements AutoCloseable {
 
     private void openAll(TlsListeners tls) throws EndpointException {
         long heap = MemberJvm.heapBytes();
-        int bodyBytesMax = 2 * settings.limits().messageBytesMax();
-        ConnectionLimit.Kinds admitted =
-                ConnectionLimit.of(settings.clientConnectionsMax(), heap, OpenFileLimits.ofProcess(), connections);
-        TransferLimits clients = TransferLimits.clients(bodyBytesMax, context.budget());
-        Kind client = kind("client", loops.client(), settings.access(), admitted.client(), clients);
-        Kind metrics = kind("metrics", loops.metrics(), null, admitted.metrics(), clients);
+        ConnectionLimit.Kinds admitted = ConnectionLimit.of(
+                settings.clientConnectionsMax(),
+                heap,
+                OpenFileLimits.ofProcess(),
+                connections,
+                context.metering()::meters);
+        Spool spool = new Spool(
+                settings.dataDir(),
+                Spool.BYTES_MAX,
+                context.budget(),
+                admitted.client().meters());
+        Kind client = kind("client", loops.client(), settings.access(), admitted.client(), clientLimits.with(spool));
+        Kind metrics = kind(
+                "metrics",
+                loops.metrics(),
+                null,
+                admitted.metrics(),
+                TransferLimits.clients(clientLimits.bodyBytesMax(), context.budget()));
         Kind peer = kind("peer", loops.peer(), null, admitted.peer(), TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
@@ -96,7 +112,7 @@ final class Endpoint implements AutoCloseable {
             logClient(url, split ? "grpc" : "grpc+http");
         }
         for (MemberUrl url : settings.clientHttp()) {
-            listen(url, client, tls.clientHttp(url, loops), null);
+            clientChannels.add(listen(url, client, tls.clientHttp(url, loops), null));
             logClient(url, "http");
         }
         for (MemberUrl url : settings.metrics()) {
@@ -115,6 +131,13 @@ final class Endpoint implements AutoCloseable {
     /** The bound addresses of the HTTP-only listeners, in the order peer, client, metrics. */
     List<SocketAddress> httpAddresses() {
         return channels.stream().map(Channel::localAddress).toList();
+    }
+
+    /** Closes the client ports, tells gRPC clients to go elsewhere, and waits for the requests in flight. Returns how many are left. */
+    int drain() {
+        clientChannels.forEach(channel -> channel.close().awaitUninterruptibly(CALLS_END_MILLIS_MAX));
+        servers.forEach(Server::shutdown);
+        return clientLimits.drain().await(context.services()::holdsCalls);
     }
 
     @Override
@@ -143,7 +166,8 @@ final class Endpoint implements AutoCloseable {
             EventLoopGroup group,
             @Nullable AccessRules access,
             ConnectionLimit admitted,
-            TransferLimits limits) {
+            TransferLimits unmetered) {
+        TransferLimits limits = unmetered.with(admitted.meters());
         HttpSite site =
                 new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
 
@@ -155,8 +179,12 @@ final class Endpoint implements AutoCloseable {
         GrpcListener listener = new GrpcListener(
                 kind.loops, context.services(), settings.limits(), context.metering(), kind.connections, kind.limits);
         SocketAddress address = prepare(url);
-        Server server =
-                listener.server(address, channels(address, kind), options(url), admission, withHttp ? kind.http : null);
+        Server server = listener.server(
+                address,
+                channels(address, kind, admission != null),
+                options(url),
+                admission,
+                withHttp ? kind.http : null);
         try {
             server.start();
             servers.add(server);
@@ -166,12 +194,14 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private void listen(MemberUrl url, Kind kind, @Nullable TlsAdmission admission, @Nullable Gate gate)
+    private Channel listen(MemberUrl url, Kind kind, @Nullable TlsAdmission admission, @Nullable Gate gate)
             throws EndpointException {
         SocketAddress address = prepare(url);
         try {
-            channels.add(new HttpListener(kind.http, admission, gate, kind.connections)
-                    .open(kind.loops, address, channels(address, kind), options(url)));
+            Channel channel = new HttpListener(kind.http, admission, gate, kind.connections)
+                    .open(kind.loops, address, channels(address, kind, admission != null), options(url));
+            channels.add(channel);
+            return channel;
         } catch (IOException e) {
             throw refused(url, e);
         }
@@ -199,11 +229,12 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private ChannelFactory<ServerChannel> channels(SocketAddress address, Kind kind) {
+    private ChannelFactory<ServerChannel> channels(SocketAddress address, Kind kind, boolean tls) {
         return () -> kind.connections.applyTo(
                 address instanceof UnixDomainSocketAddress
                         ? new NioServerDomainSocketChannel()
-                        : context.sockets().channel(address));
+                        : context.sockets().channel(address),
+                tls);
     }
 
     private Map<ChannelOption<Boolean>, Boolean> options(MemberUrl url) {

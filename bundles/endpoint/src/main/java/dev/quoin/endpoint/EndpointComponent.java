@@ -10,6 +10,7 @@ import dev.quoin.api.trial.CallCounters;
 import dev.quoin.calls.CallScopes;
 import dev.quoin.gocompat.netty.Gate;
 import io.grpc.BindableService;
+import java.io.Flushable;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
@@ -26,12 +27,12 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Keeps the listeners open while services and handlers come and go. A starting member waits for them. */
 @Component(
-        service = {PortsOpen.class, BooleanSupplier.class, CallCounters.class},
+        service = {PortsOpen.class, BooleanSupplier.class, CallCounters.class, Flushable.class},
         property = "quoin.role=" + ServiceRoles.PORTS_OPEN,
         immediate = true,
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class EndpointComponent implements PortsOpen, CallCounters {
+public final class EndpointComponent implements PortsOpen, CallCounters, Flushable {
     private final Gate peers = new Gate();
     private final LiveEndpoint endpoint;
     private final CallScopes scopes;
@@ -64,6 +65,12 @@ public final class EndpointComponent implements PortsOpen, CallCounters {
     @Override
     public List<CallCounter> counters() {
         return scopes.counters();
+    }
+
+    /** Drains the client ports. The launcher, which sees only the JDK's interfaces, calls it before it stops the framework. */
+    @Override
+    public void flush() {
+        endpoint.drain();
     }
 
     @Deactivate

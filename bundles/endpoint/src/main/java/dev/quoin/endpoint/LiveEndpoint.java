@@ -6,6 +6,8 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
+import dev.quoin.endpoint.connection.Drain;
+import dev.quoin.endpoint.connection.ListenerMeters;
 import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
@@ -14,9 +16,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,6 +133,29 @@ final class LiveEndpoint implements AutoCloseable {
         }
     }
 
+    /** Lets the clients' requests finish before the process stops. The client ports stay closed afterwards. */
+    void drain() {
+        Future<?> drained;
+        synchronized (this) {
+            if (worker == null) {
+                return;
+            }
+            drained = worker.submit(() -> {
+                int unfinished = endpoint == null ? 0 : endpoint.drain();
+                if (unfinished > 0) {
+                    LOG.atWarn().addKeyValue("requests", unfinished).log("stopping with unfinished client requests");
+                }
+            });
+        }
+        try {
+            drained.get(Drain.SECONDS_MAX + 1, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("failed to wait for the client requests in flight", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     @Override
     public void close() {
         ExecutorService closing;
@@ -191,6 +219,7 @@ final class LiveEndpoint implements AutoCloseable {
             return;
         }
         metering.use(new CallMeters(meters, settings.extensive(), System::nanoTime));
+        ListenerMeters.register(meters);
         services.getServices().forEach(metering::register);
         paths.observe(meters);
     }

@@ -10,11 +10,16 @@ public final class FullBudget implements AutoCloseable {
     private final List<Charge> charges = new ArrayList<>();
 
     public FullBudget(MemoryBudget budget) {
+        this(budget, true);
+    }
+
+    /** @param small whether small requests wait too */
+    FullBudget(MemoryBudget budget, boolean small) {
         for (Charge.Work work : List.of(Charge.Work.READ, Charge.Work.WRITE)) {
             Charge large = budget.account().open(Charge.Kind.REQUEST);
             large.classify(work);
             large.add(budget.limit() / 100 * 45);
-            for (long bytes = 0; bytes < budget.limit() / 10; bytes += MemoryBudget.SMALL_BYTES) {
+            for (long bytes = 0; small && bytes < budget.limit() / 10; bytes += MemoryBudget.SMALL_BYTES) {
                 large.child(Charge.Kind.REQUEST).add(MemoryBudget.SMALL_BYTES);
             }
             charges.add(large);

@@ -5,6 +5,7 @@ import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.Member;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
+import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
 import dev.quoin.gocompat.netty.Gate;
@@ -23,6 +24,7 @@ final class Running implements AutoCloseable {
     final PathTable paths = new PathTable(gate);
     final Metering metering = new Metering();
     final ServiceTable services = new ServiceTable(gate, metering::register);
+    private final CountingMeters meters = new CountingMeters();
     private final Endpoint endpoint;
 
     /** Settings by flag name; listens for clients alone, on a free port of the loopback, unless told otherwise. */
@@ -35,6 +37,23 @@ final class Running implements AutoCloseable {
         endpoint = Endpoint.open(
                 EndpointSettings.read(config(flags)),
                 new ListenerContext(paths, services, metering, new Gate(), new KeptSockets(), budget));
+    }
+
+    Running metered() {
+        metering.use(new CallMeters(meters, false, System::nanoTime));
+        return this;
+    }
+
+    long refused(String limit) {
+        return meters.values().getOrDefault("quoin_listener_refused_total[limit, " + limit + ", listener, client]", 0L);
+    }
+
+    long spooled() {
+        return meters.values().getOrDefault("quoin_listener_spooled_bytes_total[]", 0L);
+    }
+
+    int drain() {
+        return endpoint.drain();
     }
 
     int grpcPort() {

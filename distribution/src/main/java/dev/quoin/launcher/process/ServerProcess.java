@@ -1,5 +1,6 @@
 package dev.quoin.launcher.process;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
@@ -7,8 +8,10 @@ import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ConfigurationWatcher;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.MemberBundles;
+import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Settings;
+import java.io.Flushable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 
 /**
@@ -208,6 +212,24 @@ public final class ServerProcess {
                 .findFirst();
     }
 
+    /** As in etcd, the requests in flight finish while the member still serves. */
+    private void drainClients() {
+        try {
+            BundleContext context = framework.context();
+            Object endpoint = context == null
+                    ? null
+                    : NamedService.find(
+                                    context, Flushable.class.getName(), "(quoin.role=" + ServiceRoles.PORTS_OPEN + ")")
+                            .map(context::getService)
+                            .orElse(null);
+            if (endpoint instanceof Flushable ports) {
+                ports.flush();
+            }
+        } catch (IOException | IllegalStateException e) {
+            log.write(LogLevel.WARN, "cannot wait for the client requests in flight", "error", e.toString());
+        }
+    }
+
     private void end() {
         ending = true;
         if (!ended && status == 0) {
@@ -218,6 +240,7 @@ public final class ServerProcess {
                 log.write(LogLevel.ERROR, "a bundle called System.exit; shutting down", "at", caller.orElseThrow());
             } else {
                 log.write(LogLevel.INFO, "received signal; shutting down");
+                drainClients();
             }
         }
         try {

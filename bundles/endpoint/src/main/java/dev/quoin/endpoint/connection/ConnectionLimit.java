@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.connection;
 
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.gocompat.os.OpenFileLimits;
 import io.netty.channel.Channel;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,16 +35,19 @@ public final class ConnectionLimit {
     private static final int INTERNAL_MAX = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
-    /** An idle gRPC connection over TLS takes about half of this. */
-    private static final long HEAP_BYTES_EACH = 64 << 10;
+    /** The heap of an idle gRPC connection, which is more than that of an HTTP connection. */
+    private static final int PLAIN_BYTES = 12 << 10;
+
+    private static final int TLS_BYTES = 24 << 10;
     /** As in etcd. */
     private static final int KEEP_ALIVE_SECONDS = 30;
 
     private static final List<ChannelOption<Integer>> KEEP_ALIVE_TIMES = keepAliveTimes();
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final String listener;
+    private final ListenerMeters meters;
     private final int limit;
+    private final long bytesMax;
     private final int reserved;
     private final Semaphore shared;
     private final Gate all;
@@ -51,8 +56,12 @@ public final class ConnectionLimit {
     /** Guarded by this. Each connection beyond {@link #reserved} holds a permit of {@link #shared}. */
     private int open;
 
-    private ConnectionLimit(String listener, int limit, int reserved, Semaphore shared, Gate all) {
-        this.listener = listener;
+    /** The heap that the open connections take. Guarded by this. */
+    private long bytes;
+
+    private ConnectionLimit(ListenerMeters meters, int limit, long bytesMax, int reserved, Semaphore shared, Gate all) {
+        this.meters = meters;
+        this.bytesMax = bytesMax;
         this.limit = limit;
         this.reserved = reserved;
         this.shared = shared;
@@ -62,10 +71,10 @@ public final class ConnectionLimit {
     /**
      * Returns limits under which no kind takes the descriptors that are reserved for the store or for another kind.
      *
-     * @param configured the value of {@code --max-client-connections}; with 0, the heap decides
+     * @param configured the value of {@code --max-client-connections}; with 0, connections may take three eighths of the heap
      * @param all tracks the connections of every listener, so that they can be closed together
      */
-    public static Kinds of(int configured, long heapBytes, OpenFileLimits files, Gate all) {
+    public static Kinds of(int configured, long heapBytes, OpenFileLimits files, Gate all, Supplier<Meters> meters) {
         int available = files.reservedForClients() + files.sharedConnections();
         if (configured > available) {
             LOG.atWarn()
@@ -74,27 +83,50 @@ public final class ConnectionLimit {
                     .log(
                             "--max-client-connections is lowered to leave files for the store; raise the limit on open files");
         }
-        int clients = configured > 0 ? configured : (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_EACH);
+        int clients = configured > 0 ? configured : Integer.MAX_VALUE;
+        long clientBytes = configured > 0 ? Long.MAX_VALUE : heapBytes / 8 * 3;
         Semaphore shared = new Semaphore(files.sharedConnections());
         return new Kinds(
-                new ConnectionLimit("client", clients, files.reservedForClients(), shared, all),
-                new ConnectionLimit("peer", INTERNAL_MAX, files.reservedForPeers(), shared, all),
-                new ConnectionLimit("metrics", INTERNAL_MAX, files.reservedForMetrics(), shared, all));
+                new ConnectionLimit(
+                        new ListenerMeters("client", meters),
+                        clients,
+                        clientBytes,
+                        files.reservedForClients(),
+                        shared,
+                        all),
+                new ConnectionLimit(
+                        new ListenerMeters("peer", meters),
+                        INTERNAL_MAX,
+                        Long.MAX_VALUE,
+                        files.reservedForPeers(),
+                        shared,
+                        all),
+                new ConnectionLimit(
+                        new ListenerMeters("metrics", meters),
+                        INTERNAL_MAX,
+                        Long.MAX_VALUE,
+                        files.reservedForMetrics(),
+                        shared,
+                        all));
+    }
+
+    public ListenerMeters meters() {
+        return meters;
     }
 
     /**
      * Makes a listener that is not bound yet close the connections beyond the limit. The accepting thread does that itself: in the
      * queue of a busy event loop they would hold any number of descriptors.
      */
-    public ServerChannel applyTo(ServerChannel listening) {
+    public ServerChannel applyTo(ServerChannel listening, boolean tls) {
         listening.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object accepted) {
                 Channel channel = (Channel) accepted;
-                if (!acquire()) {
+                if (!acquire(tls)) {
                     var unused = ctx.channel().eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
                 } else {
-                    var unused = channel.closeFuture().addListener(closed -> release());
+                    var unused = channel.closeFuture().addListener(closed -> release(tls));
                     ctx.fireChannelRead(channel);
                 }
             }
@@ -103,20 +135,30 @@ public final class ConnectionLimit {
     }
 
     /** Counts a new connection, or warns and returns false if there is no room for it. */
-    boolean acquire() {
+    boolean acquire(boolean tls) {
         int reached;
+        boolean fits;
         synchronized (this) {
-            if (open < limit && (open < reserved || shared.tryAcquire())) {
+            fits = open < limit && bytes + heapBytes(tls) <= bytesMax;
+            if (fits && (open < reserved || shared.tryAcquire())) {
                 open++;
+                bytes += heapBytes(tls);
                 return true;
             }
             reached = open;
         }
-        warn(reached);
+        Limit cause = fits ? Limit.OPEN_FILES : Limit.CONNECTIONS;
+        meters.refused(cause);
+        warn(reached, cause);
         return false;
     }
 
-    synchronized void release() {
+    private static int heapBytes(boolean tls) {
+        return tls ? TLS_BYTES : PLAIN_BYTES;
+    }
+
+    synchronized void release(boolean tls) {
+        bytes -= heapBytes(tls);
         if (--open >= reserved) {
             shared.release();
         }
@@ -139,16 +181,16 @@ public final class ConnectionLimit {
         }
     }
 
-    private void warn(int reached) {
+    private void warn(int reached, Limit cause) {
         long now = System.nanoTime();
         long last = warned.get();
         if (now - last >= WARNING_INTERVAL_NANOS && warned.compareAndSet(last, now)) {
-            String flag = listener.equals("client") ? " (see --max-client-connections)" : "";
+            String flag = meters.listener().equals("client") ? " (see --max-client-connections)" : "";
             LOG.atWarn()
-                    .addKeyValue("listener", listener)
+                    .addKeyValue("listener", meters.listener())
                     .addKeyValue("limit", reached)
                     .log("too many connections; closing new ones"
-                            + (reached < limit ? " (raise the limit on open files)" : flag));
+                            + (cause == Limit.OPEN_FILES ? " (raise the limit on open files)" : flag));
         }
     }
 

@@ -11,9 +11,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class FirstBytes extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(FirstBytes.class);
     private static final byte[] HTTP2 = {'P', 'R', 'I'};
-    private static final int SILENCE_SECONDS_MAX = 60;
+    private static final int SILENCE_MILLIS_MAX = 60_000;
+    private static final int HANDSHAKE_MILLIS_MAX = 10_000;
     private static final int PREFACE_BYTES =
             Http2CodecUtil.connectionPrefaceBuf().readableBytes();
 
@@ -44,7 +43,8 @@ public final class FirstBytes extends ByteToMessageDecoder {
     private final ConnectionLimit connections;
     private boolean admitted;
     private @Nullable SSLSession session;
-    private @Nullable ScheduledFuture<?> silence;
+    private @Nullable StallTimer silence;
+    private boolean handshaking;
     private ReadinessGate.@Nullable Waiter waiter;
 
     /** @param admission null on a listener without TLS */
@@ -58,16 +58,30 @@ public final class FirstBytes extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         connections.admit(ctx.channel());
-        silence = ctx.executor().schedule(() -> ctx.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
+        handshaking = admission != null && !admission.optional();
+        silence = new StallTimer(
+                ctx.executor(), () -> handshaking ? HANDSHAKE_MILLIS_MAX : SILENCE_MILLIS_MAX, () -> timedOut(ctx));
+        silence.restart();
         if (admission != null) {
             ctx.pipeline().addBefore(ctx.name(), null, admission.firstHandler(ctx, () -> admitted = true));
+        }
+    }
+
+    private void timedOut(ChannelHandlerContext ctx) {
+        // A connection at the gate waits for the member.
+        if (waiter == null) {
+            connections.meters().refused(Limit.HANDSHAKE_TIME);
+            if (handshaking && admission != null) {
+                admission.logRejection(ctx, "handshake timed out after " + HANDSHAKE_MILLIS_MAX + "ms");
+            }
+            ctx.pipeline().firstContext().close();
         }
     }
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
         if (silence != null) {
-            silence.cancel(false);
+            silence.cancel();
         }
         if (waiter != null) {
             waiter.cancel();
@@ -77,10 +91,11 @@ public final class FirstBytes extends ByteToMessageDecoder {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (admission != null && event instanceof SslHandshakeCompletionEvent handshake) {
+            handshaking = false;
             if (handshake.isSuccess()) {
                 SSLSession established =
                         ctx.pipeline().get(SslHandler.class).engine().getSession();
-                admission.judge(ctx, established, refusal -> admit(ctx, established, refusal));
+                admission.judge(ctx, established, connections.meters(), refusal -> admit(ctx, established, refusal));
             } else {
                 admission.logFailure(ctx, handshake.cause());
                 ctx.close();

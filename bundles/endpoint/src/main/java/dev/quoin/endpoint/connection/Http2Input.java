@@ -11,8 +11,8 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 
 /**
  * Bounds what an HTTP/2 connection holds outside its streams. It charges a header block until its last frame has come,
- * and stops reading from a client that does not read the answers to its frames. It precedes the HTTP/2 decoder in the
- * pipeline.
+ * and stops reading from a client that does not read the answers to its frames, which it charges too.
+ * It precedes the HTTP/2 decoder in the pipeline.
  */
 public final class Http2Input extends ChannelInboundHandlerAdapter {
     private static final int PREFACE_BYTES =
@@ -22,6 +22,8 @@ public final class Http2Input extends ChannelInboundHandlerAdapter {
     private static final int UNSENT_BYTES_MAX = 256 << 10;
 
     private final Charge headerBlock;
+    private final Charge unsent;
+    private final ListenerMeters meters;
 
     /** What is left of the preface, or of a frame's payload. */
     private int skipped = PREFACE_BYTES;
@@ -32,7 +34,9 @@ public final class Http2Input extends ChannelInboundHandlerAdapter {
     /** Length, type and flags of the frame whose header is being read. */
     private long header;
 
-    public Http2Input(Charge headerBlock) {
+    public Http2Input(Charge headerBlock, ListenerMeters meters) {
+        this.unsent = headerBlock.child(Charge.Kind.LASTING);
+        this.meters = meters;
         this.headerBlock = headerBlock;
     }
 
@@ -47,12 +51,18 @@ public final class Http2Input extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(message);
         if (ctx.channel().isActive() && ctx.channel().bytesBeforeWritable() > UNSENT_BYTES_MAX) {
             ctx.channel().config().setAutoRead(false);
+            if (!unsent.trySet(ctx.channel().bytesBeforeWritable())) {
+                meters.refused(Limit.CONTROL_FRAMES);
+                // From the head of the pipeline, because TLS would first wait for the unsent bytes.
+                var unused = ctx.pipeline().firstContext().close();
+            }
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
+            unsent.set(0);
             ctx.channel().config().setAutoRead(true);
         }
         ctx.fireChannelWritabilityChanged();

@@ -59,6 +59,16 @@ public final class ReceiveWindows {
         return narrow ? NARROW_BYTES : flow().initialWindowSize();
     }
 
+    /** Whether a stream's window lets the client send. */
+    public boolean isOpen(Http2Stream stream) {
+        return flow().windowSize(stream) > 0;
+    }
+
+    /** The bytes that have arrived on a stream and still take up its window. */
+    public int unread(Http2Stream stream) {
+        return flow().unconsumedBytes(stream);
+    }
+
     /**
      * Enlarges the connection's window by the bytes that its streams have left unread, so that a waiting stream blocks
      * no other. Netty renews a window when half of it has been read, so unread bytes are added twice.

@@ -3,6 +3,7 @@ package dev.quoin.endpoint.connection;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public final class StallTimer {
     private final LongSupplier timeoutMillis;
     private final Runnable stalled;
     private @Nullable ScheduledFuture<?> tick;
+    private BooleanSupplier excuse = () -> false;
     private boolean running;
     private int ticks;
 
@@ -25,6 +27,11 @@ public final class StallTimer {
         this.loop = loop;
         this.timeoutMillis = timeoutMillis;
         this.stalled = stalled;
+    }
+
+    /** Sets a check that runs after each second without progress. If it returns true, that second does not count. */
+    public void excuseIf(BooleanSupplier check) {
+        excuse = check;
     }
 
     public void restart() {
@@ -64,7 +71,9 @@ public final class StallTimer {
         if (!running) {
             return;
         }
-        ticks++;
+        if (ticks < 0 || !excuse.getAsBoolean()) {
+            ticks++;
+        }
         if ((long) ticks * TICK_MILLIS < timeoutMillis.getAsLong()) {
             schedule();
         } else {

@@ -35,7 +35,6 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, boolean optional) {
     private static final Logger LOG = LoggerFactory.getLogger(TlsAdmission.class);
-    private static final int HANDSHAKE_SECONDS_MAX = 10;
     private static final int LOOKUP_SECONDS_MAX = 20;
 
     public TlsAdmission(ReloadingTls tls, Executor lookups, String listener) {
@@ -68,12 +67,14 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
 
     private SslHandler newHandler(ChannelHandlerContext ctx) {
         SslHandler handler = tls.context().newHandler(ctx.alloc());
-        handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+        // FirstBytes limits the handshake, without counting the time in which the event loop is busy.
+        handler.setHandshakeTimeoutMillis(0);
         return handler;
     }
 
     /** Checks the client's certificate. {@code verdict} gets the reason for a refusal, or null, on the event loop. */
-    void judge(ChannelHandlerContext ctx, SSLSession session, Consumer<@Nullable String> verdict) {
+    void judge(
+            ChannelHandlerContext ctx, SSLSession session, ListenerMeters meters, Consumer<@Nullable String> verdict) {
         ClientCertificates clients = tls.clients();
         SocketAddress remote = ctx.channel().remoteAddress();
         String refusal = clients.refusal(session);
@@ -82,10 +83,14 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
             return;
         }
         Promise<Optional<String>> answer = ctx.executor().newPromise();
+        Consumer<String> giveUp = reason -> {
+            if (answer.trySuccess(Optional.of(reason))) {
+                meters.refused(Limit.NAME_LOOKUPS);
+            }
+        };
         Future<?> deadline = ctx.executor()
                 .schedule(
-                        () -> answer.trySuccess(
-                                Optional.of("timed out looking up the client's address and names; check DNS")),
+                        () -> giveUp.accept("timed out looking up the client's address and names; check DNS"),
                         LOOKUP_SECONDS_MAX,
                         TimeUnit.SECONDS);
         answer.addListener(done -> {
@@ -96,7 +101,7 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
             lookups.execute(
                     () -> answer.trySuccess(Optional.ofNullable(clients.origin(session, remote, answer::isDone))));
         } catch (RejectedExecutionException e) {
-            answer.trySuccess(Optional.of("too many name look-ups at a time"));
+            giveUp.accept("too many name look-ups at a time");
         }
     }
 

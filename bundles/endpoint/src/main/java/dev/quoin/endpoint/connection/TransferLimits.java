@@ -15,7 +15,15 @@ import io.netty.util.AttributeKey;
  * @param kind the kind of memory charge that the connections open
  */
 public record TransferLimits(
-        int bodyBytesMax, long stallMillis, long idleMillis, MemoryBudget budget, Charge.Kind kind) {
+        int bodyBytesMax,
+        long stallMillis,
+        long idleMillis,
+        MemoryBudget budget,
+        Charge.Kind kind,
+        Spool spool,
+        ListenerMeters meters,
+        Drain drain,
+        HostDelays delays) {
     /** While the memory budget is short, a transfer must move this many bytes to reset its stall timer. */
     public static final int PROGRESS_BYTES_MIN = 64 << 10;
 
@@ -34,11 +42,37 @@ public record TransferLimits(
 
     /** The limits of the client and metrics listeners. */
     public static TransferLimits clients(int bodyBytesMax, MemoryBudget budget) {
-        return new TransferLimits(bodyBytesMax, CLIENT_STALL_MILLIS, CLIENT_IDLE_MILLIS, budget, Charge.Kind.REQUEST);
+        return new TransferLimits(
+                bodyBytesMax,
+                CLIENT_STALL_MILLIS,
+                CLIENT_IDLE_MILLIS,
+                budget,
+                Charge.Kind.REQUEST,
+                Spool.none(budget),
+                ListenerMeters.NONE,
+                new Drain(),
+                new HostDelays());
     }
 
     public static TransferLimits peers(MemoryBudget budget) {
-        return new TransferLimits(PEER_BODY_BYTES_MAX, PEER_MILLIS, PEER_MILLIS, budget, Charge.Kind.PEER);
+        return new TransferLimits(
+                PEER_BODY_BYTES_MAX,
+                PEER_MILLIS,
+                PEER_MILLIS,
+                budget,
+                Charge.Kind.PEER,
+                Spool.none(budget),
+                ListenerMeters.NONE,
+                new Drain(),
+                new HostDelays());
+    }
+
+    public TransferLimits with(Spool other) {
+        return new TransferLimits(bodyBytesMax, stallMillis, idleMillis, budget, kind, other, meters, drain, delays);
+    }
+
+    public TransferLimits with(ListenerMeters other) {
+        return new TransferLimits(bodyBytesMax, stallMillis, idleMillis, budget, kind, spool, other, drain, delays);
     }
 
     /** The memory account of a connection, opened on first use. Call on the connection's event loop. */

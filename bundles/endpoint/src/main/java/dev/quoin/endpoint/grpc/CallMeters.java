@@ -54,6 +54,10 @@ public final class CallMeters extends ServerStreamTracer.Factory {
                 meters.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes of the messages sent to clients.");
     }
 
+    Meters meters() {
+        return meters;
+    }
+
     /** Creates all meters of a service, so that they read 0 before the first call. */
     public void register(ServerServiceDefinition service) {
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {

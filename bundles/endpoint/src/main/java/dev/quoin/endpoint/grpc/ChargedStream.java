@@ -5,23 +5,22 @@ import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallKind;
 import dev.quoin.calls.CallMemory;
 import dev.quoin.calls.CallMemory.Outcome;
-import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.Refusals;
+import dev.quoin.endpoint.connection.Drain;
+import dev.quoin.endpoint.connection.HostDelays;
+import dev.quoin.endpoint.connection.Limit;
+import dev.quoin.endpoint.connection.Spool;
 import dev.quoin.endpoint.connection.TransferLimits;
-import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,21 +28,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Charges the messages of one gRPC stream to the memory budget. A message reaches grpc-java only when all of it is
  * charged. Until then its frames are queued here and the stream's window stays closed, without a timeout, while the
- * connection's other streams continue. Confined to the connection's event loop.
+ * connection's other streams continue, unless it has to use the {@link Spool}. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes its stream or the connection
 final class ChargedStream {
     private static final Logger LOG = LoggerFactory.getLogger(ChargedStream.class);
 
     /** The heap overhead of one queued frame or pending write. */
-    private static final int FRAME_BYTES = 256;
+    static final int FRAME_BYTES = 256;
 
     /**
      * A frame retains the whole buffer that it was read into, so it is copied if the buffer is this many times larger.
      */
     private static final int BUFFER_RATIO_MAX = 4;
-
-    private record Frame(ByteBuf data, boolean last) {}
 
     private final ChargedStreams connection;
     private final ChannelHandlerContext ctx;
@@ -51,11 +48,10 @@ final class ChargedStream {
     private final CallKind kind;
     private final CallMemory memory;
     private final MessageBounds bounds;
+    private final Drain.@Nullable Entry inFlight;
 
-    /** The frames queued while the stream waits for memory; {@link #unreadMemory} is their charge. */
-    private @Nullable Queue<Frame> unread;
-
-    private @Nullable Charge unreadMemory;
+    private @Nullable UnreadInput unread;
+    private @Nullable Future<?> spoolCheck;
     private boolean waits;
 
     /** Whether the wait is for the first unread frame, and not for the call itself. */
@@ -65,6 +61,7 @@ final class ChargedStream {
     private int extraWindow;
     private long progress;
     private int idleTicks;
+    private int excusedTicks;
     private boolean refused;
     private boolean timedOut;
     private boolean closed;
@@ -74,7 +71,9 @@ final class ChargedStream {
             ChannelHandlerContext ctx,
             Http2Stream stream,
             CallKind kind,
-            CallMemory memory) {
+            CallMemory memory,
+            Drain.@Nullable Entry inFlight) {
+        this.inFlight = inFlight;
         this.connection = connection;
         this.ctx = ctx;
         this.stream = stream;
@@ -137,15 +136,61 @@ final class ChargedStream {
     }
 
     private void keep(ByteBuf data, boolean last) {
-        if (unread == null || unreadMemory == null) {
-            unread = new ArrayDeque<>();
-            unreadMemory = memory.call().child(Charge.Kind.WAITING);
+        if (unread == null) {
+            unread = new UnreadInput(memory.call().child(Charge.Kind.WAITING));
         }
-        if (unreadMemory.tryAdd(data.readableBytes() + FRAME_BYTES)) {
-            unread.add(new Frame(copy(data), last));
-        } else {
-            refuse(Refusals.reason(memory.messages(), 0));
+        if (unread.isSpooling()) {
+            connection.limits.delays().record(ctx.channel());
         }
+        try {
+            if (unread.add(data, last)) {
+                spoolIfNeeded();
+            } else {
+                refuseForMemory();
+            }
+        } catch (IOException e) {
+            refuseForMemory();
+        }
+    }
+
+    /** Lets the client send the rest of a waiting message to the spool, or checks again later. */
+    private void spoolIfNeeded() {
+        UnreadInput input = unread;
+        if (refused || closed || !waitsForFrame || input == null || input.isSpooling()) {
+            return;
+        }
+        long rest = bounds.missing() - input.bytesAfterFirstFrame();
+        if (rest < Spool.REQUEST_BYTES_MIN) {
+            return;
+        }
+        Spool spool = connection.limits.spool();
+        if ((spool.isNeeded() || input.crowdsOthers()) && input.spool(spool, rest)) {
+            try {
+                changeWindow((int) Math.max(0, connection.windows.unread(stream) + rest - extraWindow));
+            } catch (Http2Exception e) {
+                connection.handler.onError(ctx, false, e);
+            }
+        } else if (connection.isBlocked()) {
+            // Otherwise the calls that this one holds up inside a proxy would time out.
+            connection.limits.meters().refused(Limit.SPOOL);
+            refuseForMemory();
+        } else if (spoolCheck == null && !ctx.executor().isShuttingDown()) {
+            spoolCheck = ctx.executor().schedule(this::checkSpool, Spool.POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void checkSpool() {
+        spoolCheck = null;
+        connection.checkSilence();
+        int window = extraWindow;
+        spoolIfNeeded();
+        if (extraWindow != window) {
+            connection.handler.flush(ctx);
+        }
+    }
+
+    private void refuseForMemory() {
+        refuse(Refusals.reason(memory.messages(), 0));
     }
 
     /** Called, on any thread, when the memory that the stream waits for has been charged. */
@@ -159,19 +204,22 @@ final class ChargedStream {
         endWait();
         // The stall checks may have stopped during the wait, and a stalled client sends nothing to restart them.
         connection.watch();
-        Queue<Frame> frames = unread;
-        Charge kept = unreadMemory;
-        if (frames == null || kept == null) {
+        UnreadInput input = unread;
+        if (input == null) {
             return;
         }
         try {
-            while (!refused && !closed && !frames.isEmpty() && (waitsForFrame || charge(frames.element().data))) {
+            for (var frame = input.peek();
+                    frame != null && (waitsForFrame || charge(frame.data()));
+                    frame = input.peek()) {
                 waitsForFrame = false;
-                Frame frame = frames.remove();
-                kept.add(-frame.data.readableBytes() - FRAME_BYTES);
-                pass(frame.data, frame.last);
+                input.remove();
+                pass(frame.data(), frame.last());
             }
+            spoolIfNeeded();
             connection.handler.flush(ctx);
+        } catch (IOException e) {
+            refuseForMemory();
         } catch (Http2Exception e) {
             connection.handler.onError(ctx, false, e);
         }
@@ -179,6 +227,9 @@ final class ChargedStream {
 
     private void pass(ByteBuf data, boolean last) throws Http2Exception {
         boolean within = bounds.withinMessage();
+        if (within) {
+            connection.receiving(this);
+        }
         // Once a message is charged, the window opens for all of its rest, which saves window updates.
         if (within && extraWindow == 0 && bounds.missing() > connection.windows.streamBytes()) {
             changeWindow((int) bounds.missing());
@@ -197,7 +248,7 @@ final class ChargedStream {
     }
 
     /** Copies to the heap, so that the copy needs no release. */
-    private static ByteBuf copy(ByteBuf data) {
+    static ByteBuf copy(ByteBuf data) {
         return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data));
     }
 
@@ -225,14 +276,20 @@ final class ChargedStream {
         progress += bytes;
     }
 
+    /** Whether a message has its memory, and the client could send the rest of it. */
+    boolean awaitsRestOfMessage() {
+        return !closed && !waits && bounds.withinMessage() && connection.windows.isOpen(stream);
+    }
+
     /**
      * Ends the stream if it has stalled for too long. Returns whether it needs another tick.
      *
      * @param isShort whether the memory budget is short
      * @param connectionRead the bytes that the client has read on the connection since the last tick
      * @param connectionReceived the bytes that the client has sent on it since the last tick
+     * @param delayed whether this member has kept the client's host waiting since then
      */
-    boolean tick(boolean isShort, long connectionRead, long connectionReceived) {
+    boolean tick(boolean isShort, long connectionRead, long connectionReceived, boolean delayed) {
         if (refused) {
             return false;
         }
@@ -251,18 +308,29 @@ final class ChargedStream {
         if (reads && !writes && !bounds.withinMessage()) {
             progress += connectionReceived;
         }
-        if (!(writes || reads) || progress >= (isShort ? TransferLimits.PROGRESS_BYTES_MIN : 1)) {
+        // The client cannot send while the service does not read.
+        boolean heldBack = reads && !writes && stream.state().localSideOpen() && !connection.windows.isOpen(stream);
+        if (!(writes || reads) || heldBack || progress >= (isShort ? TransferLimits.PROGRESS_BYTES_MIN : 1)) {
             progress = 0;
             idleTicks = 0;
+            excusedTicks = 0;
             return writes || reads;
         }
-        // A request stalls if the service is not reading it, and a client may leave a watch unread. Neither is an
-        // error, so such streams time out only while the budget is short.
+        boolean excused = delayed && excusedTicks < HostDelays.EXCUSED_SECONDS_MAX;
+        if (!kind.lasting() || (reads && bounds.withinMessage())) {
+            connection.stalled(excused ? 0 : idleTicks + 1);
+        }
+        if (excused) {
+            excusedTicks++;
+            return true;
+        }
+        // As in etcd, a client may pause in a request or leave a watch unread, unless the budget is short.
         long timeout = isShort
                 ? TransferLimits.SHORT_STALL_MILLIS
                 : writes && kind.oneRequest() ? connection.limits.stallMillis() : Long.MAX_VALUE;
         if (millis(++idleTicks) >= timeout) {
             timedOut = true;
+            connection.limits.meters().refused(writes ? Limit.RESPONSE_STALL : Limit.REQUEST_STALL);
             LOG.debug(
                     "resetting a call of {}, which makes no progress",
                     ctx.channel().remoteAddress());
@@ -285,53 +353,39 @@ final class ChargedStream {
     void closed() {
         closed = true;
         endWait();
-        unread = null;
+        discardInput();
         memory.close();
+        if (inFlight != null) {
+            inFlight.end();
+        }
+        if (bounds.isTooLarge()) {
+            connection.limits.meters().refused(Limit.REQUEST_SIZE);
+        }
+    }
+
+    private void discardInput() {
+        if (unread != null) {
+            unread.discard();
+        }
+        if (spoolCheck != null) {
+            spoolCheck.cancel(false);
+        }
     }
 
     /** Ends the call in a later task, because the decoder may be in the middle of a frame of this stream. */
     void refuse(String reason) {
         if (!refused) {
             refused = true;
-            unread = null;
+            discardInput();
             ctx.executor().execute(() -> end(reason));
         }
     }
 
     private void end(String reason) {
-        if (closed) {
-            return;
+        if (!closed) {
+            boolean served = output != null || stream.isHeadersSent();
+            new CallRefusal(reason, served || timedOut || !kind.oneRequest(), hasOutput())
+                    .send(connection, ctx, stream);
         }
-        Http2ConnectionHandler handler = connection.handler;
-        try {
-            // Makes grpc-java see a cancellation by the client.
-            connection.grpc().onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
-            Http2Error error = Http2Error.NO_ERROR;
-            if (hasOutput()) {
-                // Trailers would wait behind the output. Go's client opens a stream again after an internal error.
-                // ENHANCE_YOUR_CALM would become RESOURCE_EXHAUSTED, although a write has been applied.
-                error = Http2Error.INTERNAL_ERROR;
-            } else if (stream.state().localSideOpen()) {
-                handler.encoder().writeHeaders(ctx, stream.id(), trailers(reason), 0, true, ctx.newPromise());
-            }
-            handler.resetStream(ctx, stream.id(), error.code(), ctx.newPromise());
-            handler.flush(ctx);
-        } catch (Http2Exception e) {
-            handler.onError(ctx, false, e);
-        }
-    }
-
-    /** Clients try another member, or reopen a stream, only after UNAVAILABLE. */
-    private Http2Headers trailers(String reason) {
-        Http2Headers trailers = new DefaultHttp2Headers();
-        if (!stream.isHeadersSent()) {
-            trailers.status("200").set("content-type", "application/grpc");
-        }
-        boolean starting = connection.services.holdsCalls();
-        boolean served = output != null || stream.isHeadersSent();
-        Status.Code code = starting || served || timedOut || !kind.oneRequest()
-                ? Status.Code.UNAVAILABLE
-                : Status.Code.RESOURCE_EXHAUSTED;
-        return trailers.setInt("grpc-status", code.value()).set("grpc-message", starting ? ReadinessGate.FULL : reason);
     }
 }

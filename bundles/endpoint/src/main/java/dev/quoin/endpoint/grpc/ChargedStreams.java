@@ -5,6 +5,7 @@ import dev.quoin.calls.CallKind;
 import dev.quoin.calls.CallMemory;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ReceiveWindows;
+import dev.quoin.endpoint.connection.Spool;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -20,6 +21,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,13 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChargedStreams.class);
     private static final int HEADER_OVERHEAD_BYTES = 16;
+
+    /** A stall of this many ticks marks the connection as blocked for as many more. The stalled call has not timed out by then. */
+    private static final int BLOCKED_TICKS = 3;
+
+    /** The streaming calls that end by themselves, so that a graceful stop waits for them. */
+    private static final Set<String> FINITE_STREAMS =
+            Set.of("/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/RangeStream");
 
     final Http2ConnectionHandler handler;
     final TransferLimits limits;
@@ -52,6 +61,12 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
 
     /** Bytes that the client has sent since the last tick, on any stream. */
     private long received;
+
+    /** The stream that last got a part of a charged message, and when. */
+    private @Nullable ChargedStream receiving;
+
+    private long receivingNanos;
+    private long blockedUntilNanos = System.nanoTime();
 
     private ChargedStreams(
             Http2ConnectionHandler handler,
@@ -84,6 +99,9 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
                 ChargedStream charged = stream.removeProperty(streams.key);
                 if (charged != null) {
                     charged.closed();
+                    if (charged.equals(streams.receiving)) {
+                        streams.receiving = null;
+                    }
                 }
             }
         });
@@ -137,9 +155,12 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
             return;
         }
         Http2Stream stream = handler.connection().stream(id);
-        CallKind kind = services.kind(String.valueOf(headers.path()));
+        String path = String.valueOf(headers.path());
+        CallKind kind = services.kind(path);
+        boolean finite = !kind.lasting() || FINITE_STREAMS.contains(path);
         CallMemory memory = new CallMemory(account, kind);
-        ChargedStream charged = new ChargedStream(this, ctx, stream, kind, memory);
+        ChargedStream charged = new ChargedStream(
+                this, ctx, stream, kind, memory, finite ? limits.drain().request() : null);
         stream.setProperty(key, charged);
         if (!charged.admit(size(headers))) {
             return;
@@ -183,6 +204,33 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         read += bytes;
     }
 
+    void receiving(ChargedStream stream) {
+        receiving = stream;
+        receivingNanos = System.nanoTime();
+    }
+
+    /** Detects the usual stall behind a proxy sooner than the ticks do: no charged message of the connection makes progress. */
+    void checkSilence() {
+        if (receiving != null
+                && System.nanoTime() - receivingNanos > TimeUnit.MILLISECONDS.toNanos(Spool.POLL_MILLIS)
+                && receiving.awaitsRestOfMessage()) {
+            limits.spool().transferStalled();
+        }
+    }
+
+    /** Records that a call has made no progress for so many ticks. */
+    void stalled(int ticks) {
+        limits.spool().transferStalled();
+        if (ticks == BLOCKED_TICKS) {
+            blockedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) BLOCKED_TICKS * TICK_MILLIS);
+        }
+    }
+
+    /** Whether the calls that are held back have probably stalled the others for seconds. */
+    boolean isBlocked() {
+        return System.nanoTime() - blockedUntilNanos < 0 && limits.spool().isNeeded();
+    }
+
     /** Checks the streams for stalls every second, until none of them waits for the client. */
     @SuppressWarnings("FutureReturnValueIgnored") // a tick reports its own failure
     void watch() {
@@ -197,13 +245,14 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         ticking = false;
         long connectionRead = read;
         long connectionReceived = received;
+        boolean delayed = limits.delays().isRecent(channel);
         read = 0;
         received = 0;
         boolean isShort = limits.budget().isShort();
         try {
             handler.connection().forEachActiveStream(stream -> {
                 ChargedStream charged = stream.getProperty(key);
-                if (charged != null && charged.tick(isShort, connectionRead, connectionReceived)) {
+                if (charged != null && charged.tick(isShort, connectionRead, connectionReceived, delayed)) {
                     watch();
                 }
                 return true;

@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a gRPC server that runs calls on the event loops and leaves plain HTTP to the HTTP handlers. */
 public final class GrpcListener {
-    /** Tokens and metadata travel in headers; Go allows 16 MiB. */
-    private static final int HEADER_BYTES_MAX = 1 << 20;
+    /** The limit on headers of Go's HTTP server, which serves etcd's TLS port. */
+    private static final int HTTP_HEADER_BYTES_MAX = 1 << 20;
+
+    /** The limit on headers of Go's gRPC server, which serves etcd's other ports. */
+    private static final int GRPC_HEADER_BYTES_MAX = 16 << 20;
 
     private final EventLoopGroup loops;
     private final ServiceTable services;
@@ -62,7 +65,10 @@ public final class GrpcListener {
                 .addStreamTracerFactory(tracer)
                 .flowControlWindow(transfers.windowBytes())
                 .maxInboundMessageSize(limits.messageBytesMax())
-                .maxInboundMetadataSize(HEADER_BYTES_MAX)
+                .maxInboundMetadataSize(
+                        admission != null && !admission.optional() && http != null
+                                ? HTTP_HEADER_BYTES_MAX
+                                : headerBytesMax())
                 .maxConcurrentCallsPerConnection(Math.min(limits.callsMax(), transfers.streamsMax()))
                 .permitKeepAliveWithoutCalls(false);
         // As in etcd, 0 leaves the library's default of five minutes.
@@ -75,5 +81,10 @@ public final class GrpcListener {
         }
         options.forEach(builder::withOption);
         return builder.build();
+    }
+
+    /** Decoding takes several times the headers' size before the call can be charged, so the limit follows the budget. */
+    private int headerBytesMax() {
+        return (int) Math.max(HTTP_HEADER_BYTES_MAX, Math.min(transfers.budget().limit() / 32, GRPC_HEADER_BYTES_MAX));
     }
 }

@@ -44,6 +44,11 @@ final class MessageBounds {
         return prefixSeen == PREFIX_BYTES && missing <= messageBytesMax ? missing : 0;
     }
 
+    /** Whether the current message is one that grpc-java rejects. */
+    boolean isTooLarge() {
+        return prefixSeen == PREFIX_BYTES && missing > messageBytesMax;
+    }
+
     /** Returns the bytes to charge: each message whole, as soon as its length is known. */
     long advance(ByteBuf frame) {
         long bytes = 0;

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.grpc;
 
+import dev.quoin.api.metrics.Meters;
 import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -20,6 +21,12 @@ public final class Metering extends ServerStreamTracer.Factory {
     /** Sets the meters for new calls; null for none. */
     public void use(@Nullable CallMeters next) {
         meters = next;
+    }
+
+    /** Returns the current service, or one that records nothing. */
+    public Meters meters() {
+        CallMeters current = meters;
+        return current == null ? Meters.NONE : current.meters();
     }
 
     public void register(ServerServiceDefinition service) {

@@ -5,6 +5,7 @@ import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
+import dev.quoin.endpoint.connection.Http2Events;
 import dev.quoin.endpoint.connection.Http2Input;
 import dev.quoin.endpoint.connection.Protocols;
 import dev.quoin.endpoint.connection.TlsAdmission;
@@ -104,12 +105,15 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
                             session == null ? SecurityLevel.NONE : SecurityLevel.PRIVACY_AND_INTEGRITY);
             var event = InternalProtocolNegotiationEvent.getDefault();
             if (session != null) {
+                limits.delays().record(ctx.channel());
                 attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
                 event = InternalProtocolNegotiationEvent.withSecurity(
                         event, new InternalChannelz.Security(new InternalChannelz.Tls(session)));
             }
             ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(connection));
-            ctx.pipeline().addAfter(ctx.name(), null, new Http2Input(limits.charge(ctx.channel())));
+            ctx.pipeline().addAfter(ctx.name(), null, new Http2Input(limits.charge(ctx.channel()), limits.meters()));
+            ctx.pipeline().addAfter(ctx.name(), null, new Http2Events(connection.connection(), limits.meters()));
+            Http2Events.drainUntilGoAway(connection.connection(), ctx.channel(), limits.drain());
             ctx.pipeline().addLast(new UnreadOutput(streams));
             // grpc-java starts its handler on this event; without it the connection would hang.
             ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(event, attributes.build()));

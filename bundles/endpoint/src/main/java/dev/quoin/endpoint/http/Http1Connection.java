@@ -2,6 +2,7 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
+import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
@@ -105,7 +106,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         this.timer = new StallTimer(
                 channel.eventLoop(),
                 () -> partial.bytes() > 0 ? limits.currentStallMillis() : limits.idleMillis(),
-                this::drop);
+                () -> {
+                    limits.meters().refused(partial.bytes() > 0 ? Limit.REQUEST_STALL : Limit.IDLE_TIME);
+                    drop();
+                });
         timer.restart();
     }
 
@@ -377,6 +381,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
         private void dropPipeline() {
             if (webSocket == null) {
+                site.limits().meters().refused(Limit.PIPELINE);
                 keepAlive = false;
                 closing = true;
                 waiting.clear();

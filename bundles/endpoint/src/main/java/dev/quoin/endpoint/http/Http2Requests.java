@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.connection.ReceiveWindows;
 import dev.quoin.endpoint.connection.StallTimer;
 import io.netty.buffer.ByteBuf;
@@ -71,7 +72,10 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         this.besideGrpc = besideGrpc;
         this.windows = ReceiveWindows.of(channel, handler, site.limits());
         this.key = handler.connection().newKey();
-        this.idle = new StallTimer(channel.eventLoop(), site.limits()::idleMillis, channel::close);
+        this.idle = new StallTimer(channel.eventLoop(), site.limits()::idleMillis, () -> {
+            site.limits().meters().refused(Limit.IDLE_TIME);
+            channel.close();
+        });
     }
 
     /** Makes this the handler's frame listener. */
@@ -146,10 +150,13 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         return size + padding;
     }
 
-    /** gRPC's limit on pings is not for browsers and other HTTP clients. The decoder has answered the ping already. */
+    /**
+     * gRPC's limit on pings is not for HTTP clients. Nor is it for a TLS port that also serves HTTP, which etcd gives to Go's HTTP
+     * server. The decoder has answered the ping already.
+     */
     @Override
     public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-        if (sawGrpc || !sawHttp) {
+        if (session == null && (sawGrpc || !sawHttp)) {
             super.onPingRead(ctx, data);
         }
     }

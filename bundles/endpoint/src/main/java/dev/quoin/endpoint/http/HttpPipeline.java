@@ -1,6 +1,9 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.api.memory.Charge;
+import dev.quoin.endpoint.connection.Http2Events;
 import dev.quoin.endpoint.connection.Http2Input;
+import dev.quoin.endpoint.connection.ListenerMeters;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -41,6 +44,7 @@ public final class HttpPipeline {
 
     /** Adds the handlers of HTTP/1.1. */
     public void addHttp1(ChannelPipeline pipeline, @Nullable SSLSession session) {
+        recordHandshake(pipeline, session);
         Http1Connection connection = new Http1Connection(site, pipeline.channel(), session);
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEAD_BYTES_MAX)
@@ -59,6 +63,7 @@ public final class HttpPipeline {
 
     /** Adds the handlers of HTTP/2 to a connection without gRPC. */
     public void addHttp2(ChannelPipeline pipeline, @Nullable SSLSession session) {
+        recordHandshake(pipeline, session);
         Http2Connection connection = new DefaultHttp2Connection(true);
         // The connection's window refills by itself, so that one paused upload does not stop the other streams.
         connection
@@ -68,6 +73,8 @@ public final class HttpPipeline {
         Http2ConnectionHandler handler = new Http2ConnectionHandlerBuilder()
                 .connection(connection)
                 .frameListener(new Http2FrameAdapter())
+                // Go lets a client cancel any number of requests, and a proxy cancels those of many clients.
+                .decoderEnforceMaxRstFramesPerWindow(0, 0)
                 .initialSettings(new Http2Settings()
                         .maxConcurrentStreams(Math.min(
                                 Http2Requests.STREAMS_MAX, site.limits().streamsMax()))
@@ -75,7 +82,18 @@ public final class HttpPipeline {
                         .maxHeaderListSize(HEAD_BYTES_MAX))
                 .build();
         new Http2Requests(site, handler, pipeline.channel(), session, false).install();
-        pipeline.addLast(new Http2Input(site.limits().charge(pipeline.channel())), handler, new CloseOnError());
+        ListenerMeters meters = site.limits().meters();
+        pipeline.addLast(
+                new Http2Events(connection, meters),
+                new Http2Input(site.limits().charge(pipeline.channel()), meters),
+                handler,
+                new CloseOnError());
+    }
+
+    private void recordHandshake(ChannelPipeline pipeline, @Nullable SSLSession session) {
+        if (session != null && site.limits().kind() != Charge.Kind.PEER) {
+            site.limits().delays().record(pipeline.channel());
+        }
     }
 
     /** Serves the non-gRPC streams of a connection that grpc-java owns. */

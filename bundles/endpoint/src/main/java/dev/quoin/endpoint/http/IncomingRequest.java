@@ -5,6 +5,9 @@ import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
+import dev.quoin.endpoint.connection.HostDelays;
+import dev.quoin.endpoint.connection.Limit;
+import dev.quoin.endpoint.connection.Spool;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.handler.codec.http.HttpRequest;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request from its head to the end of its body, over any transport. The body is collected within the listener's limits,
  * or handed on in parts to a {@link StreamingHttpHandler}. While the request waits for the member, its body is collected;
- * while it waits for memory, its body is not read. Confined to the connection's event loop.
+ * while it waits for memory, its body is not read, or is spooled. Confined to the connection's event loop.
  */
 final class IncomingRequest implements CallScope.Call {
     /** The heap overhead of one header or query parameter. */
@@ -33,12 +36,14 @@ final class IncomingRequest implements CallScope.Call {
     private final ReadinessGate gate;
     private final RequestMemory memory;
     private final StallTimer timer;
+    private final SpooledBody spooled;
     private final List<byte[]> parts = new ArrayList<>(1);
     private @Nullable UploadFlow upload;
     private ReadinessGate.@Nullable Waiter waiter;
     private @Nullable CallScope scope;
     private long size;
     private long progress;
+    private int excusedSeconds;
     private boolean routed;
     private boolean complete;
     private boolean closed;
@@ -50,11 +55,13 @@ final class IncomingRequest implements CallScope.Call {
         var parsed = Router.parse(site, transport, head);
         Charge own = limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed));
         own.classify(Router.work(parsed));
-        this.memory = new RequestMemory(own, this::granted);
+        this.memory = new RequestMemory(own, this::granted, limits.drain().request());
+        this.spooled = new SpooledBody(this, limits.spool());
         this.exchange = new HttpExchange(site, transport, head, memory, this::release);
         this.router = new Router(site, transport, head, parsed, exchange, this::enter);
         this.gate = site.paths().gate();
         this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, this::stalled);
+        timer.excuseIf(this::stallsForASecond);
     }
 
     /** The bytes of a request's target and headers. */
@@ -89,7 +96,13 @@ final class IncomingRequest implements CallScope.Call {
 
     /** Whether no more of the body is to be read for now. */
     boolean paused() {
-        return memory.waits() || (upload != null && upload.paused());
+        return (memory.waits() && !spooled.isOpen()) || (upload != null && upload.paused());
+    }
+
+    /** The most that the client has yet to send of a large body that waits for memory; otherwise 0. */
+    long heldBackBytes() {
+        long rest = memory.waits() && routed && !closed && !exchange.answered() ? lengthMax() - size : 0;
+        return rest < Spool.REQUEST_BYTES_MIN ? 0 : rest;
     }
 
     /** Routes the request; {@link #part} follows at least once. Returns false if it has been answered already. */
@@ -165,6 +178,7 @@ final class IncomingRequest implements CallScope.Call {
             if (memory.waits() && !closed) {
                 memory.granted();
                 proceed();
+                spooled.replay();
                 resumed();
             }
         });
@@ -183,7 +197,7 @@ final class IncomingRequest implements CallScope.Call {
         }
     }
 
-    private void refuse() {
+    void refuse() {
         router.refuse(memory.refusal());
     }
 
@@ -197,6 +211,16 @@ final class IncomingRequest implements CallScope.Call {
 
     /** Takes the next bytes of the body. */
     void part(byte[] bytes, boolean last) {
+        if (spooled.isOpen()) {
+            limits.delays().record(transport.channel());
+            spooled.add(bytes, last);
+        } else {
+            take(bytes, last);
+        }
+    }
+
+    /** Takes bytes that come from the client or from the spool. */
+    void take(byte[] bytes, boolean last) {
         complete = last;
         progress += bytes.length;
         if (upload != null) {
@@ -294,29 +318,33 @@ final class IncomingRequest implements CallScope.Call {
         return complete ? size : HttpUtil.getContentLength(head, (long) limits.bodyBytesMax());
     }
 
-    private void tooLarge() {
+    void tooLarge() {
+        limits.meters().refused(Limit.REQUEST_SIZE);
         exchange.fail(413, "request body is larger than " + limits.bodyBytesMax() + " bytes\n");
     }
 
     /** Updates the stall timer. It stops once the response has begun: a watch's request stream may then stay silent. */
     private void watch() {
-        if (closed || exchange.answered() || complete || paused()) {
+        spooled.watch();
+        if (closed || exchange.answered() || complete || memory.waits() || paused()) {
             timer.cancel();
         } else if (progress >= TransferLimits.PROGRESS_BYTES_MIN
                 || !limits.budget().isShort()) {
             progress = 0;
+            excusedSeconds = 0;
             timer.restart();
         } else {
             timer.run(true);
         }
     }
 
-    private void resumed() {
+    void resumed() {
         watch();
         transport.resumeReading();
     }
 
     private void release() {
+        spooled.close();
         timer.cancel();
         if (waiter != null) {
             waiter.cancel();
@@ -325,7 +353,14 @@ final class IncomingRequest implements CallScope.Call {
         parts.clear();
     }
 
+    /** Reports the stall to the spool, and returns whether this member may have caused it. */
+    private boolean stallsForASecond() {
+        limits.spool().transferStalled();
+        return limits.delays().isRecent(transport.channel()) && excusedSeconds++ < HostDelays.EXCUSED_SECONDS_MAX;
+    }
+
     private void stalled() {
+        limits.meters().refused(Limit.REQUEST_STALL);
         if (upload == null) {
             exchange.fail(408, "timed out reading the request body\n");
         } else {

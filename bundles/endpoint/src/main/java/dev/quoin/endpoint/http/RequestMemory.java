@@ -5,6 +5,7 @@ import static dev.quoin.api.endpoint.HttpResponder.REQUEST_COPIES;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.Refusals;
+import dev.quoin.endpoint.connection.Drain;
 import org.jspecify.annotations.Nullable;
 
 /** What one HTTP request holds of the memory budget. Confined to the connection's event loop. */
@@ -23,6 +24,9 @@ final class RequestMemory {
     /** Runs on any thread when a wait ends. It must arrange for {@link #granted} to be called on the event loop. */
     private final Runnable onGrant;
 
+    /** Counts the request until it ends or its response turns out to be a stream. */
+    private final Drain.Entry inFlight;
+
     private @Nullable Charge unread;
 
     /** The bytes charged for the body, including those that the request is waiting for. */
@@ -37,7 +41,8 @@ final class RequestMemory {
     /** The size of the last charge attempted, for the text of a refusal. */
     private long wanted;
 
-    RequestMemory(Charge own, Runnable onGrant) {
+    RequestMemory(Charge own, Runnable onGrant, Drain.Entry inFlight) {
+        this.inFlight = inFlight;
         this.own = own;
         this.handler = own.child(Charge.Kind.REQUEST);
         this.onGrant = onGrant;
@@ -142,6 +147,7 @@ final class RequestMemory {
 
     /** Moves the request's objects to a lasting charge, because the response is a stream. */
     void lasts() {
+        inFlight.end();
         moveObjects(own.child(Charge.Kind.LASTING));
     }
 
@@ -164,6 +170,7 @@ final class RequestMemory {
     }
 
     void close() {
+        inFlight.end();
         own.close();
     }
 }

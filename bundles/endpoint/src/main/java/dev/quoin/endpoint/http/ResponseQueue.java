@@ -2,6 +2,8 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.endpoint.connection.Limit;
+import dev.quoin.endpoint.connection.ListenerMeters;
 import dev.quoin.endpoint.connection.StallTimer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -52,6 +54,7 @@ final class ResponseQueue {
     private final Charge memory;
     private final SharedArrays arrays;
     private final StallTimer timer;
+    private final ListenerMeters meters;
     /** An {@link HttpResponse} head, followed by {@link Part}s. */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     /** The bytes that are queued or in flight. */
@@ -72,6 +75,7 @@ final class ResponseQueue {
         this.transport = transport;
         this.loop = transport.channel().eventLoop();
         this.memory = memory;
+        this.meters = site.limits().meters();
         this.arrays = site.shared();
         this.timer = new StallTimer(loop, site.limits()::currentStallMillis, this::stalled);
     }
@@ -283,6 +287,7 @@ final class ResponseQueue {
 
     private void stalled() {
         if (!closed) {
+            meters.refused(Limit.RESPONSE_STALL);
             LOG.debug(
                     "disconnecting {}, which does not read its response",
                     transport.channel().remoteAddress());

@@ -8,6 +8,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ReadinessGate;
+import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.tls.ClientCertificates;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -95,6 +96,7 @@ final class Router {
     /** Returns false, after answering, if the request is malformed or its host is not allowed. */
     boolean admit() {
         if (head.decoderResult().cause() instanceof TooLongFrameException) {
+            site.limits().meters().refused(Limit.HEADER_SIZE);
             exchange.fail(431, "431 Request Header Fields Too Large");
             return false;
         }

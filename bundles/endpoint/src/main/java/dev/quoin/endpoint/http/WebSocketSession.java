@@ -3,6 +3,7 @@ package dev.quoin.endpoint.http;
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
+import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
@@ -78,7 +79,10 @@ final class WebSocketSession implements WebSocket {
         this.out = out;
         this.listener = listener;
         this.incomplete = incomplete;
-        this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, transport::abort);
+        this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, () -> {
+            limits.meters().refused(Limit.REQUEST_STALL);
+            transport.abort();
+        });
     }
 
     /** Adds the handshake's response headers and returns null, or returns why the request cannot be upgraded. */
@@ -164,6 +168,9 @@ final class WebSocketSession implements WebSocket {
     /** Closes with the decoder's status if the client broke the protocol; returns whether it did. */
     boolean violated(Throwable cause) {
         if (cause instanceof CorruptedWebSocketFrameException violation) {
+            if (violation.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG)) {
+                limits.meters().refused(Limit.REQUEST_SIZE);
+            }
             close(violation.closeStatus());
             return true;
         }
@@ -240,6 +247,7 @@ final class WebSocketSession implements WebSocket {
 
     private void fragment(byte[] payload, boolean last) {
         if ((long) fragments.size() + payload.length > limits.bodyBytesMax()) {
+            limits.meters().refused(Limit.REQUEST_SIZE);
             close(WebSocketCloseStatus.MESSAGE_TOO_BIG);
             return;
         }

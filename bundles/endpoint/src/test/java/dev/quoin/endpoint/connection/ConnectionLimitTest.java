@@ -2,6 +2,7 @@ package dev.quoin.endpoint.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.gocompat.os.OpenFileLimits;
 import io.netty.bootstrap.ServerBootstrap;
@@ -32,14 +33,25 @@ class ConnectionLimitTest {
         for (int configured : new int[] {0, 1_000_000}) {
             ConnectionLimit.Kinds kinds = limits(configured, files);
             assertThat(total - fill(kinds.client()) - fill(kinds.peer()) - fill(kinds.metrics()))
-                    .isGreaterThan(2L * files.storeFiles() + 2L * processors + 150);
+                    .isGreaterThan(2L * files.storeFiles() + 2L * processors + (total < 4_096 ? 107 : 150));
         }
         assertThat(fill(limits(7, files).client())).isEqualTo(7);
     }
 
     /** The numbers of clients are those of release 1.1.0. */
     @ParameterizedTest
-    @CsvSource({"1024, 4, 768", "2048, 64, 1536", "4096, 128, 3072", "65536, 128, 61440", "262144, 128, 258048"})
+    @CsvSource({
+        "256, 4, 106",
+        "512, 4, 362",
+        "600, 2, 450",
+        "800, 16, 600",
+        "1024, 4, 768",
+        "1024, 48, 768",
+        "2048, 64, 1536",
+        "4096, 128, 3072",
+        "65536, 128, 61440",
+        "262144, 128, 258048"
+    })
     void clientsGetAsManyConnectionsAsInEarlierReleases(long total, int processors, int clients) {
         assertThat(fill(limits(0, new OpenFileLimits(total, processors)).client()))
                 .isGreaterThanOrEqualTo(clients);
@@ -48,13 +60,13 @@ class ConnectionLimitTest {
     @Test
     void eachKindUsesTheFreeDescriptorsButNotThoseReservedForAnother() {
         ConnectionLimit.Kinds kinds = limits(0, new OpenFileLimits(1_024, 4));
-        assertThat(fill(kinds.metrics())).isEqualTo(520);
-        assertThat(fill(kinds.peer())).isEqualTo(48);
+        assertThat(fill(kinds.metrics())).isEqualTo(529);
+        assertThat(fill(kinds.peer())).isEqualTo(39);
         assertThat(fill(kinds.client())).isEqualTo(256);
-        for (int i = 0; i < 520; i++) {
-            kinds.metrics().release();
+        for (int i = 0; i < 529; i++) {
+            kinds.metrics().release(false);
         }
-        assertThat(fill(kinds.client())).isEqualTo(512);
+        assertThat(fill(kinds.client())).isEqualTo(521);
         assertThat(fill(kinds.metrics())).isEqualTo(8);
 
         ConnectionLimit.Kinds roomy = limits(0, new OpenFileLimits(4_096, 4));
@@ -62,14 +74,29 @@ class ConnectionLimitTest {
         assertThat(fill(roomy.peer())).isEqualTo(1_024);
     }
 
+    /** The heap is that of a container of 512 MiB, in which release 1.1.0 took 3,608 connections of either type. */
+    @Test
+    void aPlainConnectionCountsHalfAsMuchAsOneWithTls() {
+        ConnectionLimit clients = ConnectionLimit.of(
+                        0, 3_608L << 16, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                .client();
+        assertThat(fill(clients, true)).isEqualTo(3_608);
+        clients.release(true);
+        assertThat(fill(clients, false)).isEqualTo(2);
+    }
+
     private static ConnectionLimit.Kinds limits(int configured, OpenFileLimits files) {
-        return ConnectionLimit.of(configured, LARGE_HEAP, files, new Gate());
+        return ConnectionLimit.of(configured, LARGE_HEAP, files, new Gate(), () -> Meters.NONE);
     }
 
     /** Returns how many further connections are admitted. */
     private static int fill(ConnectionLimit limit) {
+        return fill(limit, false);
+    }
+
+    private static int fill(ConnectionLimit limit, boolean tls) {
         int admitted = 0;
-        while (limit.acquire()) {
+        while (limit.acquire(tls)) {
             admitted++;
         }
         return admitted;
@@ -82,7 +109,7 @@ class ConnectionLimitTest {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         busy.execute(released::join);
         ConnectionLimit limit = limits(1, OpenFileLimits.ofProcess()).client();
-        ChannelFactory<ServerChannel> channels = () -> limit.applyTo(new NioServerSocketChannel());
+        ChannelFactory<ServerChannel> channels = () -> limit.applyTo(new NioServerSocketChannel(), false);
         try (Socket first = new Socket();
                 Socket second = new Socket()) {
             Channel listening = new ServerBootstrap()

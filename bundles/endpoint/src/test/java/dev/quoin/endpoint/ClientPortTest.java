@@ -1,0 +1,207 @@
+package dev.quoin.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quoin.calls.CallScope;
+import dev.quoin.itests.support.RawHttp2;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The limits of an HTTP/2 connection, their metrics, and its end. {@code ConnectionLimitsTest} compares them with etcd's. */
+@Timeout(120)
+final class ClientPortTest {
+    private static final byte[] EMPTY = RawHttp2.message(new byte[0]);
+
+    @TempDir
+    private Path directory;
+
+    private Running endpoint;
+    private RawHttp2 client;
+
+    private void open(boolean tls, Map<String, Object> more) throws Exception {
+        Map<String, Object> flags = new HashMap<>(more);
+        if (tls) {
+            flags.putAll(Map.of(
+                    "listen-client-urls", "https://127.0.0.1:0", "auto-tls", true, "data-dir", directory.toString()));
+        }
+        endpoint = new Running(flags, 4 * Running.BUDGET_BYTES).metered();
+        endpoint.services.add(new Store(), new CallScope());
+        endpoint.services.add(new NeverReads(), new CallScope());
+        client = tls
+                ? RawHttp2.withTls(endpoint.grpcPort(), directory, 60_000)
+                : new RawHttp2(endpoint.grpcPort(), 60_000);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        client.close();
+        endpoint.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, '', 0", "false, '', 1", "true, https://127.0.0.1:0, 1"})
+    void pingsAreLimitedUnlessATlsPortAlsoServesHttp(boolean tls, String httpUrl, int refusals) throws Exception {
+        open(tls, httpUrl.isEmpty() ? Map.of() : Map.of("listen-client-http-urls", httpUrl));
+        assertThat(client.survivesPings(20)).isEqualTo(refusals == 0);
+        assertThat(endpoint.refused("pings")).isEqualTo(refusals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1000000, 0", "true, 1100000, 1", "false, 2000000, 0", "false, 3000000, 1"})
+    void headersAboveTheLimitAreRefusedAndCounted(boolean tls, int bytes, int refusals) throws Exception {
+        open(tls, Map.of());
+        assertThat(client.servesHeader("KV/Put", EMPTY, bytes)).isEqualTo(refusals == 0);
+        await().until(() -> endpoint.refused("header_size") == refusals);
+    }
+
+    @Test
+    void aStreamAMessageAndAConnectionAboveTheirLimitsAreCounted() throws Exception {
+        open(false, Map.of("max-concurrent-streams", 1L, "max-client-connections", 1L));
+        client.roundTrip();
+        int first = client.call("KV/Put");
+        assertThat(client.answered(client.call("KV/Put"))).isFalse();
+        assertThat(endpoint.refused("streams")).isOne();
+
+        client.data(first, new byte[] {0, 1, 0, 0, 0}, true);
+        await().until(() -> endpoint.refused("request_size") == 1);
+
+        try (Socket second = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
+            assertThat(second.getInputStream().read()).isNegative();
+        }
+        assertThat(endpoint.refused("connections")).isOne();
+    }
+
+    @Test
+    void aClientOfAnHttpPortMayCancelManyRequests() throws Exception {
+        open(true, Map.of("listen-client-http-urls", "https://127.0.0.1:0"));
+        endpoint.paths.add((request, responder) -> {}, new CallScope(), List.of("/poll"), Set.of("client"));
+        try (RawHttp2 http = RawHttp2.withTls(endpoint.httpPort(0), directory, 60_000)) {
+            for (int i = 0; i < 300; i++) {
+                http.cancel(http.post("/poll"));
+            }
+            assertThat(http.survivesPings(2)).isTrue();
+        }
+    }
+
+    @Test
+    void aDrainSendsGoAwayAndWaitsForARequestButNotForAWatch() throws Exception {
+        open(false, Map.of());
+        client.watch();
+        int put = client.call("KV/Put");
+        client.roundTrip();
+        CompletableFuture<Integer> unfinished = CompletableFuture.supplyAsync(endpoint::drain);
+
+        assertThat(client.await(RawHttp2.GO_AWAY).orElseThrow().errorCode()).isZero();
+        client.acknowledge(client.await(RawHttp2.PING).orElseThrow());
+        await().during(Duration.ofMillis(300)).until(() -> !unfinished.isDone());
+        client.data(put, EMPTY, true);
+
+        assertThat(client.answered(put)).isTrue();
+        assertThat(unfinished.get()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void onlyAClientThatCouldSendTimesOut() throws Exception {
+        open(false, Map.of());
+        int unread = client.call("Watch/Watch");
+        client.roundTrip();
+        // Small messages, of which the last is cut off by the end of the window.
+        byte[] message = RawHttp2.message(new byte[1_000]);
+        while (client.window(unread) > 0) {
+            client.data(unread, Arrays.copyOf(message, Math.min(message.length, client.window(unread))), false);
+        }
+        int stalled = client.call("KV/Put");
+        client.data(stalled, new byte[] {0, 0, 0, 0, 9}, false);
+        client.roundTrip();
+
+        FullBudget full = new FullBudget(endpoint.budget);
+        assertThat(client.answered(stalled)).isFalse();
+        await().during(Duration.ofSeconds(2)).until(() -> endpoint.refused("request_stall") == 1);
+        full.close();
+    }
+
+    @Test
+    @Tag("long")
+    void handshakesWithTheSameHostExcuseAStallButNotForEver() throws Exception {
+        open(true, Map.of());
+        endpoint.paths.add((request, responder) -> {}, new CallScope(), List.of("/put"), Set.of("client"));
+        client.data(client.call("KV/Put"), new byte[] {0, 0, 0, 0, 9}, false);
+        client.data(client.post("/put"), new byte[1], false);
+        client.roundTrip();
+        Callable<Long> timeoutsAfterAHandshake = () -> {
+            try (RawHttp2 other = RawHttp2.withTls(endpoint.grpcPort(), directory, 60_000)) {
+                other.roundTrip();
+            }
+            return endpoint.refused("request_stall");
+        };
+
+        FullBudget full = new FullBudget(endpoint.budget);
+        var paced = await().pollInterval(Duration.ofMillis(300)).atMost(Duration.ofSeconds(50));
+        paced.during(Duration.ofSeconds(9)).until(timeoutsAfterAHandshake, count -> count == 0);
+        paced.until(timeoutsAfterAHandshake, count -> count == 2);
+        full.close();
+    }
+
+    @Test
+    @Tag("long")
+    void aHandshakeThatNeverBeginsTimesOut() throws Exception {
+        open(true, Map.of());
+        try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
+            silent.setSoTimeout(50_000);
+            silent.getInputStream().readAllBytes();
+        }
+        assertThat(endpoint.refused("handshake_time")).isOne();
+        assertThat(client.survivesPings(1)).isTrue();
+    }
+
+    private static final class Store extends KVGrpc.KVImplBase {
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {
+            response.onNext(PutResponse.getDefaultInstance());
+            response.onCompleted();
+        }
+    }
+
+    private static final class NeverReads extends WatchGrpc.WatchImplBase {
+        @Override
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
+            ((ServerCallStreamObserver<WatchResponse>) responses).disableAutoRequest();
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(WatchRequest request) {}
+
+                @Override
+                public void onError(Throwable cause) {}
+
+                @Override
+                public void onCompleted() {}
+            };
+        }
+    }
+}
