@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
-import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -19,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 
 /** Many requests at once on one connection. Each burst throws the status of the first request that is not served. */
 final class Bursts {
@@ -28,12 +28,18 @@ final class Bursts {
     private static final int TRANSACTIONS = 12;
     private static final int PUTS_IN_TRANSACTION = 128;
     private static final int SMALL_BYTES = 11_000;
-    private static final int WATCH_STREAMS = 5_000;
     private static final int LISTS = 20;
     private static final int LISTED_KEYS = 12;
     private static final int THREADS_MAX = PUTS;
 
     private Bursts() {}
+
+    static void run(Trial trial, ToIntFunction<Side> port, int watchStreams) {
+        trial.load("100 puts of 1 MB", side -> puts(port.applyAsInt(side)));
+        trial.load("12 transactions of 1.4 MB", side -> transactions(port.applyAsInt(side)));
+        trial.load(watchStreams + " watch streams", side -> watchers(port.applyAsInt(side), watchStreams));
+        trial.load("20 lists of 12 MB", side -> lists(port.applyAsInt(side)));
+    }
 
     /** Random, so that no compression makes it small. */
     static ByteString value(int size) {
@@ -42,10 +48,10 @@ final class Bursts {
         return ByteString.copyFrom(bytes);
     }
 
-    static void puts(Server member) {
+    static void puts(int port) {
         ByteString value = value(LARGE_BYTES);
         writeAtOnce(
-                member,
+                port,
                 PUTS,
                 "put",
                 TxnRequest.newBuilder()
@@ -54,20 +60,20 @@ final class Bursts {
     }
 
     /** Each asks for the previous values, so its response is as large as its request. */
-    static void transactions(Server member) {
+    static void transactions(int port) {
         ByteString value = value(SMALL_BYTES);
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = 0; i < PUTS_IN_TRANSACTION - 1; i++) {
             txn.addSuccess(RequestOp.newBuilder()
                     .setRequestPut(Calls.put("small/" + i, value).setPrevKv(true)));
         }
-        writeAtOnce(member, TRANSACTIONS, "transaction", txn.build());
+        writeAtOnce(port, TRANSACTIONS, "transaction", txn.build());
     }
 
     /** Each attempt also puts a key of its own, which shows whether it took effect. */
-    private static void writeAtOnce(Server member, int count, String name, TxnRequest txn) {
+    private static void writeAtOnce(int port, int count, String name, TxnRequest txn) {
         AtomicInteger attempts = new AtomicInteger();
-        try (Client client = new Client(member)) {
+        try (Client client = new Client(port)) {
             String prefix = name + "/" + Calls.retried(client, client::revision) + "/";
             inParallel(
                     count,
@@ -94,9 +100,9 @@ final class Bursts {
         }
     }
 
-    static void lists(Server member) {
+    static void lists(int port) {
         ByteString value = value(LARGE_BYTES);
-        try (Client client = new Client(member)) {
+        try (Client client = new Client(port)) {
             for (int i = 0; i < LISTED_KEYS; i++) {
                 String key = "listed/" + i;
                 Calls.retried(
@@ -113,17 +119,17 @@ final class Bursts {
     }
 
     /** Each watcher has a stream of its own, and must see one put. */
-    static void watchers(Server member) throws IOException {
+    static void watchers(int port, int streams) throws IOException {
         EventCounter observer = new EventCounter();
-        try (Client client = new Client(member)) {
+        try (Client client = new Client(port)) {
             long first = Calls.retried(client, client::revision) + 1;
             String key = "watched/" + first;
-            for (int i = 0; i < WATCH_STREAMS; i++) {
+            for (int i = 0; i < streams; i++) {
                 client.watches().watch(observer).onNext(Calls.watch(key, first));
             }
             TxnRequest create = Calls.create(key, ByteString.EMPTY);
             Calls.retried(client, () -> patient(client).txn(create));
-            observer.await(WATCH_STREAMS);
+            observer.await(streams);
         }
     }
 

@@ -62,6 +62,10 @@ final class Calls {
 
     /** etcd reports a proposal that was dropped during an election as UNKNOWN. */
     static boolean isOutage(Status status) {
+        if (String.valueOf(status.getDescription()).contains("timed out reading the request")) {
+            // These clients never stall, so repeating the call would hide a fault.
+            return false;
+        }
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, UNKNOWN -> true;
             default -> false;

@@ -28,6 +28,11 @@ record Row(String trouble, Target target, Setup setup, Script script) {
             };
         }
 
+        /** The client port of the first of these members. */
+        int port(Side side) {
+            return of(side).get(0).clientPort();
+        }
+
         Trial.Action get(Trouble trouble) {
             return side -> {
                 for (Server member : of(side)) {
@@ -63,8 +68,18 @@ record Row(String trouble, Target target, Setup setup, Script script) {
         }
         add(rows, "distance-400ms", Setup.PLAIN, distance(400), Target.FOLLOWER);
         add(rows, "many-leases", Setup.PLAIN, Row::manyLeases, Target.ALL);
-        add(rows, "slow-readers", Setup.PLAIN, SlowReaders::run, Target.FOLLOWER, Target.LEADER);
+        add(
+                rows,
+                "slow-readers",
+                Setup.PLAIN,
+                (trial, target) -> SlowReaders.run(trial, target::port),
+                Target.FOLLOWER,
+                Target.LEADER);
         add(rows, "bursts", Setup.PLAIN, Row::bursts, Target.FOLLOWER, Target.LEADER);
+        add(rows, "haproxy", Setup.PLAIN, LoadBalancer.HAPROXY::run, Target.LEADER);
+        add(rows, "nginx", Setup.PLAIN, LoadBalancer.NGINX::run, Target.LEADER);
+        add(rows, "haproxy-tcp", Setup.PLAIN, LoadBalancer.HAPROXY_TCP::run, Target.ALL);
+        add(rows, "haproxy", Setup.PLAIN, LoadBalancer.HAPROXY::run, Target.ALL);
         // The snapshot comes first, while the store holds little more than what the follower misses.
         add(rows, "slow-link-snapshot", Setup.FREQUENT_SNAPSHOTS, SlowLink.BY_SNAPSHOT::run, Target.FOLLOWER);
         add(rows, "slow-link-log", Setup.FREQUENT_SNAPSHOTS, SlowLink.BY_LOG::run, Target.FOLLOWER);
@@ -146,10 +161,7 @@ record Row(String trouble, Target target, Setup setup, Script script) {
     }
 
     private static void bursts(Trial trial, Target target) {
-        trial.load("100 puts of 1 MB", target.get((side, member) -> Bursts.puts(member)));
-        trial.load("12 transactions of 1.4 MB", target.get((side, member) -> Bursts.transactions(member)));
-        trial.load("5,000 watch streams", target.get((side, member) -> Bursts.watchers(member)));
-        trial.load("20 lists of 12 MB", target.get((side, member) -> Bursts.lists(member)));
+        Bursts.run(trial, target::port, 5_000);
     }
 
     private static void clockJump(Trial trial, Target target) throws IOException {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.function.ToIntFunction;
 
 /** Watchers of one member that read a long history slowly and steadily, each on its own connection. */
 final class SlowReaders {
@@ -38,9 +39,9 @@ final class SlowReaders {
         this.relay = relay;
     }
 
-    static void run(Trial trial, Row.Target target) throws IOException {
-        Map<Server, SlowReaders> readers = new ConcurrentHashMap<>();
-        trial.stage("100 watchers at 50 kB/s", target.get((side, member) -> readers.put(member, start(side, member))));
+    static void run(Trial trial, ToIntFunction<Side> port) throws IOException {
+        Map<Side, SlowReaders> readers = new ConcurrentHashMap<>();
+        trial.stage("100 watchers at 50 kB/s", side -> readers.put(side, start(side, port.applyAsInt(side))));
         trial.load(
                 "puts of 20 kB at each member",
                 side -> Bursts.inParallel(
@@ -48,20 +49,19 @@ final class SlowReaders {
         trial.load("100 leases at each member", side -> ManyLeases.keep(side.members(), 100));
         trial.load(
                 "the watchers get every event",
-                target.get((side, member) ->
-                        Objects.requireNonNull(readers.get(member)).finish()));
+                side -> Objects.requireNonNull(readers.get(side)).finish());
     }
 
-    private static SlowReaders start(Side side, Server member) throws IOException {
+    private static SlowReaders start(Side side, int port) throws IOException {
         long first;
-        try (Client client = new Client(member)) {
+        try (Client client = new Client(port)) {
             first = Calls.retried(client, client::revision) + 1;
             for (int i = 0; i < EVENTS; i++) {
                 TxnRequest create = Calls.create("feed/" + first + "/" + i, Bursts.value(EVENT_BYTES));
                 Calls.retried(client, () -> client.keyValues().txn(create));
             }
         }
-        TcpRelay relay = new TcpRelay(member.clientPort());
+        TcpRelay relay = new TcpRelay(port);
         side.endWith(relay::close);
         relay.bandwidth((long) WATCHERS * BYTES_PER_SECOND_EACH * Byte.SIZE);
         SlowReaders readers = new SlowReaders(relay);

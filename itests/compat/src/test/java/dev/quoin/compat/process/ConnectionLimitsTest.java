@@ -2,16 +2,25 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.process.RawHttp2.Frame;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.RawHttp2;
+import dev.quoin.itests.support.RawHttp2.Frame;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a connection may do, and how long a silent one lives. */
@@ -22,6 +31,9 @@ class ConnectionLimitsTest {
     private static final int MAX_CONCURRENT_STREAMS = 3;
     private static final int PATIENCE_MILLIS = 60_000;
     private static final int PINGS = 20;
+
+    /** A range or a put of the key "k". */
+    private static final byte[] KEY = RawHttp2.message(new byte[] {0x0a, 1, 'k'});
 
     /** How long a ping may go unanswered: a client that does answer may be held up. */
     private static final long ANSWER_SECONDS = 10;
@@ -89,6 +101,58 @@ class ConnectionLimitsTest {
             Frame settings = client.await(RawHttp2.SETTINGS).orElseThrow();
             assertThat(settings.setting(MAX_CONCURRENT_STREAMS)).isEqualTo(7);
         }
+    }
+
+    /** etcd serves its TLS port with Go's HTTP server, and its plain port with gRPC's. */
+    @ParameterizedTest
+    @CsvSource({"ETCD, false", "ETCD, true", "QUOIN, false", "QUOIN, true"})
+    void pingsStreamsHeadersSignalsAndTheStopAreEtcds(Kind kind, boolean tls) throws Exception {
+        Release newest = Collections.max(Release.tested(), Comparator.comparing(Release::toString));
+        try (Server server = Server.of(kind, directory.resolve("data")).variable("QUOIN_HEAP", "512m")) {
+            server.at(newest);
+            (tls ? server.clientTls().flags("--auto-tls") : server).start();
+            Callable<RawHttp2> connect = () -> tls
+                    ? RawHttp2.withTls(server.clientPort(), server.data(), PATIENCE_MILLIS)
+                    : new RawHttp2(server.clientPort(), PATIENCE_MILLIS);
+            for (String signal :
+                    List.of("USR1", "USR2", "PIPE", "ALRM", "XCPU", "XFSZ", "VTALRM", "PROF", "IO", "PWR", "40")) {
+                Program.output("sh", "-c", "kill -" + signal + " " + server.pid());
+            }
+            try (RawHttp2 idle = connect.call();
+                    RawHttp2 watching = connect.call()) {
+                watching.watch();
+                assertThat(idle.survivesPings(PINGS)).isEqualTo(tls);
+                assertThat(watching.survivesPings(PINGS)).isEqualTo(tls);
+            }
+            for (int bytes : List.of(1_000_000, 2_000_000, 17_000_000)) {
+                try (RawHttp2 client = connect.call()) {
+                    assertThat(client.servesHeader("KV/Range", KEY, bytes))
+                            .as("a header of %d bytes is served", bytes)
+                            .isEqualTo(bytes < (tls ? 1 << 20 : 16 << 20));
+                }
+            }
+            // etcd 3.4 ends the calls in flight at once.
+            if (kind == Kind.QUOIN || Release.NEWER.contains(newest)) {
+                try (RawHttp2 client = connect.call()) {
+                    finishesAPutBehindManyWatchesAfterSigterm(server, client);
+                }
+                server.awaitExit();
+            }
+        }
+    }
+
+    private static void finishesAPutBehindManyWatchesAfterSigterm(Server server, RawHttp2 client) throws IOException {
+        for (int i = 0; i < 2_000; i++) {
+            client.watch();
+        }
+        int put = client.call("KV/Put");
+        client.roundTrip();
+        server.process().destroy();
+        assertThat(client.await(RawHttp2.GO_AWAY).orElseThrow().errorCode()).isZero();
+        // The request is slower than a stop that does not wait.
+        Await.millis(1_500);
+        client.data(put, KEY, true);
+        assertThat(client.answered(put)).as("the put succeeds").isTrue();
     }
 
     private Server start(Kind kind, String... options) throws IOException {
