@@ -1,6 +1,10 @@
 @echo off
 rem The command-line client; --help lists the commands.
 setlocal EnableExtensions DisableDelayedExpansion
+if not exist "%~dp0..\lib\run-java.cmd" (
+  echo etcdctl.cmd was copied away from its distribution: unpack all of Quoin, and add its bin to the PATH 1>&2
+  exit /b 1
+)
 set QUOIN_ARGUMENTS=%*
 call "%~dp0..\lib\run-java.cmd" etcdctl
 exit /b %ERRORLEVEL%

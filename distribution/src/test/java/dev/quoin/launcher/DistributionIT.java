@@ -47,6 +47,23 @@ class DistributionIT {
     }
 
     @Test
+    void aCommandThatWasCopiedAwaySaysWhatToDo() throws Exception {
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        try (Stream<Path> files = Files.list(HOME.resolve("bin"))) {
+            for (Path command :
+                    files.filter(file -> !file.toString().endsWith(".cmd")).toList()) {
+                Path copy = Files.copy(command, bin.resolve(command.getFileName()));
+                Process process = new ProcessBuilder("sh", copy.toString()).start();
+                assertThat(process.getErrorStream())
+                        .asString(StandardCharsets.UTF_8)
+                        .hasLineCount(1)
+                        .contains(copy + " was copied away", "symbolic link to its bin/" + copy.getFileName());
+                assertThat(process.waitFor()).isOne();
+            }
+        }
+    }
+
+    @Test
     void holdsNoJarThatNoFeatureNames() throws Refusal, IOException {
         List<Path> named = new ArrayList<>();
         List<String> features = new ArrayList<>(FeatureList.chosen(HOME, ""));
