@@ -9,6 +9,7 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.http.MockS3;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -20,8 +21,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -94,22 +98,68 @@ class ArchiveCommandsTest {
                     "list",
                     "--from=" + scheme + "://backups/etcd?endpoint=http://127.0.0.1:"
                             + store.getAddress().getPort() + "/account");
-            list.environment().keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("AZURE_"));
-            list.environment()
-                    .putAll(Map.of(
-                            "AWS_EC2_METADATA_DISABLED", "true",
-                            "AWS_CONFIG_FILE", home + "/config",
-                            "AWS_SHARED_CREDENTIALS_FILE", home + "/credentials",
-                            "AWS_ACCESS_KEY_ID", "id",
-                            "AWS_SECRET_ACCESS_KEY", "not-a-real-key",
-                            "AZURE_STORAGE_ACCOUNT", "account",
-                            "AZURE_STORAGE_KEY", "bm90LXJlYWw="));
-            Output output = Program.run(list, "");
+            Output output = runWithCredentials(list, home);
             assertThat(output.text().lines()).singleElement().asString().contains(words, "403");
             assertThat(output.status()).isEqualTo(1);
         } finally {
             store.stop(0);
         }
+    }
+
+    private static Output runWithCredentials(ProcessBuilder command, Path home) throws IOException {
+        command.environment().keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("AZURE_"));
+        command.environment()
+                .putAll(Map.of(
+                        "AWS_EC2_METADATA_DISABLED",
+                        "true",
+                        "AWS_CONFIG_FILE",
+                        home + "/config",
+                        "AWS_SHARED_CREDENTIALS_FILE",
+                        home + "/credentials",
+                        "AWS_ACCESS_KEY_ID",
+                        "ID",
+                        "AWS_REGION",
+                        "eu-west-3",
+                        "AWS_SECRET_ACCESS_KEY",
+                        "not-a-real-key",
+                        "AZURE_STORAGE_ACCOUNT",
+                        "account",
+                        "AZURE_STORAGE_KEY",
+                        "bm90LXJlYWw="));
+        return Program.run(command, "");
+    }
+
+    @Test
+    void damagedBucketNamesTheOptionThatReadsItsVersions(@TempDir Path home) throws IOException {
+        client.put("/versioned", "quince");
+        Archive archive = record(home);
+        String asOf = "--as-of=2020-01-01T00:00:00Z";
+        try (MockS3 bucket = new MockS3();
+                Stream<Path> files = Files.list(archive.directory())) {
+            String from = "--from=s3://backups/etcd?endpoint=" + bucket.url();
+            bucket.versionClock = () -> Instant.EPOCH;
+            for (Path file : files.toList()) {
+                bucket.store("etcd/" + file.getFileName(), Files.readAllBytes(file));
+            }
+            bucket.versionClock = Instant::now;
+            bucket.store(bucket.objects.ceilingKey("etcd/base-"), new byte[100]);
+            for (String command : List.of("verify", "log")) {
+                assertThat(runWithCredentials(Archive.command(command, from), home)
+                                .text())
+                        .contains("is damaged", "set --as-of");
+            }
+            bucket.objects.keySet().forEach(bucket::remove);
+            assertThat(runWithCredentials(Archive.command("list", from), home).text())
+                    .contains("there is no archive", "set --as-of");
+            assertThat(runWithCredentials(Archive.command("get", "/versioned", "--latest", from, asOf), home)
+                            .text())
+                    .contains("quince");
+            assertThat(runWithCredentials(Archive.command("get", "/versioned", "--time=-1s", from, asOf), home)
+                            .text())
+                    .contains("--time is after --as-of");
+        }
+        assertThat(archive.run("list", asOf).text()).contains("--as-of needs a versioned bucket");
+        assertThat(archive.run("expire", asOf).status()).isEqualTo(2);
     }
 
     @Test

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A command that reads the content of bases and segments. */
-abstract class DecryptingCommand extends ReadingCommand {
+abstract class DecryptingCommand extends ReadOnlyCommand {
 
     @Option(
             names = "--private-key",

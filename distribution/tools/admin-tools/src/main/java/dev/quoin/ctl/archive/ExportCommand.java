@@ -34,7 +34,7 @@ final class ExportCommand extends DecryptingCommand {
     private Path file = Path.of("");
 
     @Override
-    int run(ArchiveStore store) throws IOException, CommandException {
+    int read(ArchiveStore store) throws IOException, CommandException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isDirectory(directory) || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new CommandException(file + " must be a regular file in a directory that exists");

@@ -42,7 +42,7 @@ final class GetCommand extends DecryptingCommand {
     private String key = "";
 
     @Override
-    int run(ArchiveStore store) throws IOException, CommandException {
+    int read(ArchiveStore store) throws IOException, CommandException {
         if (key.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "KEY is empty");
         }

@@ -19,10 +19,10 @@ import picocli.CommandLine.Command;
         name = "list",
         description = "Shows which revisions and times can be restored.",
         mixinStandardHelpOptions = true)
-final class ListCommand extends ReadingCommand {
+final class ListCommand extends ReadOnlyCommand {
 
     @Override
-    int run(ArchiveStore store) throws IOException {
+    int read(ArchiveStore store) throws IOException {
         Catalog catalog = Restorer.catalog(store, this);
         TextTable table = new TextTable("TIMELINE", "FROM", "TO", "REVISIONS", "BASES", "THEN");
         List<Map<String, ?>> spans = new ArrayList<>();
@@ -51,6 +51,12 @@ final class ListCommand extends ReadingCommand {
             warn("times from " + Point.format(error.from())
                     + (error.until() == 0 ? " on" : " to " + Point.format(error.until()))
                     + " may be wrong by " + ClockError.describe(error.offset()));
+        }
+        if (catalog.spans().isEmpty()
+                || catalog.timelines().stream()
+                        .flatMap(it -> it.spans().stream())
+                        .anyMatch(Catalog.Span::damaged)) {
+            noteVersions();
         }
         List<Integer> held = catalog.held();
         held.forEach(this::noteHeld);

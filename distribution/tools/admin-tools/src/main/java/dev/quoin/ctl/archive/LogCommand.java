@@ -69,7 +69,7 @@ final class LogCommand extends DecryptingCommand {
     private ByteString authVersion = ByteString.EMPTY;
 
     @Override
-    int run(ArchiveStore store) throws IOException {
+    int read(ArchiveStore store) throws IOException {
         if (since > until) {
             throw new ParameterException(spec.commandLine(), "--since is after --until");
         }
@@ -118,6 +118,9 @@ final class LogCommand extends DecryptingCommand {
                 warn("timeline " + shown + " ends here"
                         + each.ending().map(reason -> ": " + reason).orElse(""));
             }
+        }
+        if (status != 0) {
+            noteVersions();
         }
         return status;
     }

@@ -2,7 +2,6 @@ package dev.quoin.ctl.archive;
 
 import com.google.gson.Gson;
 import dev.quoin.archiver.replay.Scratch;
-import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Steps;
@@ -75,14 +74,6 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
     /** Shows how the time of an option was understood. */
     final void noteTime(String option, long time) {
         note("Taking " + option + " as " + Point.format(time));
-    }
-
-    final Target target(TargetOptions point, TimelineOption timeline) {
-        Target target = point.target().in(timeline.number);
-        if (target.kind() == Target.Kind.TIME) {
-            noteTime("--time", target.value());
-        }
-        return target;
     }
 
     /** Prints a result: the text, or with {@code --json} the fields on one line. */

@@ -86,7 +86,7 @@ final class RestorePrefixCommand extends DecryptingCommand {
     private long tooLarge;
 
     @Override
-    int run(ArchiveStore store) throws IOException, CommandException {
+    int read(ArchiveStore store) throws IOException, CommandException {
         if (prefix.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--prefix is empty; to restore all keys, use export");
         }

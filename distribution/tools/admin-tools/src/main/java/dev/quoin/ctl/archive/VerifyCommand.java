@@ -47,7 +47,7 @@ final class VerifyCommand extends DecryptingCommand {
     private ClusterOptions cluster = new ClusterOptions();
 
     @Override
-    int run(ArchiveStore store) throws IOException, CommandException {
+    int read(ArchiveStore store) throws IOException, CommandException {
         Verification.Result result;
         try (Scratch scratch = scratch()) {
             result = Verification.run(store, keys(), timeline.number, scratch, this);
@@ -73,6 +73,9 @@ final class VerifyCommand extends DecryptingCommand {
         }
         problems.forEach(problem -> lines.add("Error: " + problem));
         print(String.join("\n", lines), fields);
+        if (!result.problems().isEmpty()) {
+            noteVersions();
+        }
         return problems.isEmpty() ? 0 : 1;
     }
 }

@@ -13,12 +13,14 @@ import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.BlobServiceClientBuilder;
 import com.azure.storage.blob.models.BlobErrorCode;
 import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobListDetails;
 import com.azure.storage.blob.models.BlobProperties;
 import com.azure.storage.blob.models.BlobRange;
 import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.BlobStorageException;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
+import com.azure.storage.blob.options.BlockBlobStageBlockOptions;
 import com.azure.storage.blob.specialized.BlobInputStream;
 import com.azure.storage.blob.specialized.BlockBlobClient;
 import com.azure.storage.common.StorageSharedKeyCredential;
@@ -33,9 +35,11 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 
@@ -142,10 +146,18 @@ public final class AzureStore implements ObjectApi {
                     .hash()
                     .toString();
             String id = hash.substring(0, BLOCK_ID_CHARS);
-            blob.stageBlock(id, BinaryData.fromBytes(bytes));
+            blob.stageBlockWithResponse(
+                    new BlockBlobStageBlockOptions(id, BinaryData.fromBytes(bytes)).setContentMd5(md5(bytes)),
+                    null,
+                    Context.NONE);
             blocks.add(id);
         }
         blob.commitBlockList(blocks, true);
+    }
+
+    @SuppressWarnings("deprecation") // Azure defines this checksum, which guards only against accidents
+    private static byte[] md5(byte[] bytes) {
+        return Hashing.md5().hashBytes(bytes).asBytes();
     }
 
     @Override
@@ -159,6 +171,7 @@ public final class AzureStore implements ObjectApi {
                     .getBlockBlobClient()
                     .uploadWithResponse(
                             new BlockBlobSimpleUploadOptions(BinaryData.fromBytes(content))
+                                    .setContentMd5(md5(content))
                                     .setRequestConditions(condition),
                             null,
                             Context.NONE)
@@ -177,9 +190,10 @@ public final class AzureStore implements ObjectApi {
     }
 
     @Override
-    public Download get(String key, long offset) throws IOException {
+    public Download get(String key, @Nullable String versionId, long offset) throws IOException {
         try {
-            BlobInputStream content = container.getBlobClient(key).openInputStream(new BlobRange(offset), null);
+            BlobInputStream content =
+                    container.getBlobVersionClient(key, versionId).openInputStream(new BlobRange(offset), null);
             BlobProperties blob = content.getProperties();
             return new Download(content, Strings.nullToEmpty(blob.getETag()), offset, blob.getBlobSize() - offset);
         } catch (RuntimeException e) {
@@ -192,17 +206,33 @@ public final class AzureStore implements ObjectApi {
     }
 
     @Override
-    public Page list(String prefix, @Nullable String token) {
+    public Page<String> list(String prefix, @Nullable String token) {
+        return page(new ListBlobsOptions().setPrefix(prefix), token, blob -> Strings.nullToEmpty(blob.getName()));
+    }
+
+    /** A version's ID is the time of its creation. Azure does not record when a blob was deleted, so no version has an end. */
+    @Override
+    public Page<Version> versions(String prefix, @Nullable String token) {
+        return page(
+                new ListBlobsOptions().setPrefix(prefix).setDetails(new BlobListDetails().setRetrieveVersions(true)),
+                token,
+                blob -> new Version(
+                        Strings.nullToEmpty(blob.getName()),
+                        blob.getVersionId(),
+                        blob.getVersionId() == null
+                                ? blob.getProperties().getLastModified().toInstant()
+                                : Instant.parse(blob.getVersionId()),
+                        null));
+    }
+
+    private <T> Page<T> page(ListBlobsOptions options, @Nullable String token, Function<BlobItem, T> item) {
         PagedResponse<BlobItem> page = container
-                .listBlobs(new ListBlobsOptions().setPrefix(prefix), token, null)
+                .listBlobs(options, token, null)
                 .iterableByPage()
                 .iterator()
                 .next();
-        return new Page(
-                page.getValue().stream()
-                        .map(blob -> Strings.nullToEmpty(blob.getName()))
-                        .toList(),
-                Strings.nullToEmpty(page.getContinuationToken()));
+        return new Page<>(
+                page.getValue().stream().map(item).toList(), Strings.nullToEmpty(page.getContinuationToken()));
     }
 
     @Override

@@ -7,8 +7,10 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bucket or container of an object store. Every failure of the vendor's SDK is an {@link IOException}, and downloads resume.
@@ -77,8 +79,8 @@ public final class Bucket implements ArchiveStore {
     /** Compares the object with the content of a refused write. Returns empty if there is no such object. */
     private Optional<Existing> compare(String key, UploadContent upload, Exception refusal) throws IOException {
         try {
-            ObjectApi.Download stored = api.get(key, 0);
-            try (InputStream content = new ResumingDownload(api, key, stored, retryDelay)) {
+            ObjectApi.Download stored = api.get(key, null, 0);
+            try (InputStream content = new ResumingDownload(api, key, null, stored, retryDelay)) {
                 return Optional.of(new Existing(stored.version(), upload.matches(content, stored.length())));
             }
         } catch (FileNotFoundException e) {
@@ -96,9 +98,13 @@ public final class Bucket implements ArchiveStore {
 
     @Override
     public Versioned getVersioned(String key) throws IOException {
+        return download(key, null);
+    }
+
+    Versioned download(String key, @Nullable String versionId) throws IOException {
         try {
-            ObjectApi.Download download = api.get(key, 0);
-            return new Versioned(new ResumingDownload(api, key, download, retryDelay), download.version());
+            ObjectApi.Download download = api.get(key, versionId, 0);
+            return new Versioned(new ResumingDownload(api, key, versionId, download, retryDelay), download.version());
         } catch (FileNotFoundException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -108,20 +114,43 @@ public final class Bucket implements ArchiveStore {
 
     @Override
     public void list(String prefix, Consumer<String> each) throws IOException {
+        readPages(prefix, api::list, key -> {
+            if (!key.isEmpty() && key.startsWith(prefix)) {
+                each.accept(key);
+            }
+        });
+    }
+
+    @Override
+    public ArchiveStore asOf(String prefix, Instant time) throws IOException {
+        BucketAsOf view = new BucketAsOf(this, time, Runtime.getRuntime().maxMemory());
+        readPages(prefix, api::versions, view::add);
+        return view;
+    }
+
+    private interface Listing<T> {
+        ObjectApi.Page<T> page(String prefix, @Nullable String token) throws IOException;
+    }
+
+    private interface ItemConsumer<T> {
+        void accept(T item) throws IOException;
+    }
+
+    private <T> void readPages(String prefix, Listing<T> listing, ItemConsumer<T> each) throws IOException {
         String token = null;
         for (int pages = 0; pages < PAGES_MAX; pages++) {
-            ObjectApi.Page page;
+            ObjectApi.Page<T> page;
             try {
-                page = api.list(prefix, token);
+                page = listing.page(prefix, token);
             } catch (IOException | RuntimeException e) {
                 throw failure(e);
             }
             if (page.next().equals(token)) {
                 break;
             }
-            page.keys().stream()
-                    .filter(key -> !key.isEmpty() && key.startsWith(prefix))
-                    .forEach(each);
+            for (T item : page.items()) {
+                each.accept(item);
+            }
             token = page.next();
             if (token.isEmpty()) {
                 return;

@@ -9,8 +9,11 @@ import com.google.api.client.http.HttpBackOffIOExceptionHandler;
 import com.google.api.client.http.HttpBackOffUnsuccessfulResponseHandler;
 import com.google.api.client.http.HttpHeaders;
 import com.google.api.client.http.HttpRequest;
+import com.google.api.client.http.HttpRequestFactory;
+import com.google.api.client.http.HttpRequestInitializer;
 import com.google.api.client.http.HttpResponse;
 import com.google.api.client.http.HttpResponseException;
+import com.google.api.client.http.HttpTransport;
 import com.google.api.client.http.InputStreamContent;
 import com.google.api.client.json.gson.GsonFactory;
 import com.google.api.client.util.ExponentialBackOff;
@@ -22,6 +25,7 @@ import com.google.auth.http.HttpCredentialsAdapter;
 import com.google.auth.http.HttpTransportFactory;
 import com.google.auth.oauth2.GoogleCredentials;
 import com.google.common.base.Strings;
+import com.google.common.primitives.Ints;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.ConflictException;
 import java.io.ByteArrayInputStream;
@@ -29,8 +33,14 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket of Google Cloud Storage, through its JSON API. */
@@ -49,16 +59,17 @@ public final class GcsStore implements ObjectApi {
     private GcsStore(String bucket, String endpoint, GoogleCredentials credentials, BucketConnection connection) {
         HttpCredentialsAdapter adapter =
                 new HttpCredentialsAdapter(credentials.createScoped(StorageScopes.DEVSTORAGE_READ_WRITE));
-        Storage.Builder builder = new Storage.Builder(
-                        new GoogleTransport(connection.http()),
-                        GsonFactory.getDefaultInstance(),
-                        request -> prepare(request, adapter, connection))
-                .setApplicationName("quoin");
-        if (!endpoint.isEmpty()) {
-            builder.setRootUrl(endpoint + "/");
-        }
-        this.storage = builder.build();
+        this.storage = client(
+                new GoogleTransport(connection.http()),
+                endpoint.isEmpty() ? "" : endpoint + "/",
+                request -> prepare(request, adapter, connection));
         this.bucket = bucket;
+    }
+
+    private static Storage client(HttpTransport transport, String rootUrl, HttpRequestInitializer initializer) {
+        Storage.Builder builder = new Storage.Builder(transport, GsonFactory.getDefaultInstance(), initializer)
+                .setApplicationName("quoin");
+        return (rootUrl.isEmpty() ? builder : builder.setRootUrl(rootUrl)).build();
     }
 
     /** With the given credentials. An empty endpoint is Google's. */
@@ -117,15 +128,33 @@ public final class GcsStore implements ObjectApi {
     }
 
     private Storage.Objects.Insert insert(String key, InputStream content) throws IOException {
+        // The uploader has no hook for the headers of a chunk, so each upload has a client of its own.
+        Checksum checksum = new CRC32C();
+        HttpRequestFactory requests = storage.getRequestFactory();
+        Storage uploading = client(requests.getTransport(), storage.getRootUrl(), request -> {
+            requests.getInitializer().initialize(request);
+            request.setInterceptor(sent -> addChecksum(sent.getHeaders(), checksum));
+        });
         // Without a length the uploader buffers each chunk, and so can repeat it.
-        Storage.Objects.Insert insert = storage.objects()
+        Storage.Objects.Insert insert = uploading
+                .objects()
                 .insert(
                         bucket,
                         new StorageObject().setName(key),
-                        new InputStreamContent("application/octet-stream", content));
+                        new InputStreamContent("application/octet-stream", new CheckedInputStream(content, checksum)));
         insert.getMediaHttpUploader().setChunkSize(PART_BYTES).setProgressListener(new ChunkAttempts());
         insert.setDisableGZipContent(true);
         return insert;
+    }
+
+    /** Google verifies the checksum in the request that completes an upload, which is one that states the total size. */
+    private static void addChecksum(HttpHeaders headers, Checksum checksum) {
+        String range = headers.getContentRange();
+        if (range != null && !range.endsWith("/*")) {
+            headers.set(
+                    "X-Goog-Hash",
+                    "crc32c=" + Base64.getEncoder().encodeToString(Ints.toByteArray((int) checksum.getValue())));
+        }
     }
 
     /** The SDK sends a failing chunk again without limit, as long as the server answers its queries for the upload's status. */
@@ -146,9 +175,11 @@ public final class GcsStore implements ObjectApi {
     }
 
     @Override
-    public Download get(String key, long offset) throws IOException {
+    public Download get(String key, @Nullable String versionId, long offset) throws IOException {
         try {
-            Storage.Objects.Get request = storage.objects().get(bucket, key);
+            Storage.Objects.Get request = storage.objects()
+                    .get(bucket, key)
+                    .setGeneration(versionId == null ? null : Long.valueOf(versionId));
             // An offset into a compressed response would not be one into the content.
             request.getRequestHeaders()
                     .setAcceptEncoding("identity")
@@ -166,19 +197,39 @@ public final class GcsStore implements ObjectApi {
     }
 
     @Override
-    public Page list(String prefix, @Nullable String token) throws IOException {
+    public Page<String> list(String prefix, @Nullable String token) throws IOException {
         Objects page = storage.objects()
                 .list(bucket)
                 .setPrefix(prefix)
                 .setPageToken(token)
                 .setFields("items(name),nextPageToken")
                 .execute();
+        return page(page, object -> Strings.nullToEmpty(object.getName()));
+    }
+
+    @Override
+    public Page<Version> versions(String prefix, @Nullable String token) throws IOException {
+        Objects page = storage.objects()
+                .list(bucket)
+                .setPrefix(prefix)
+                .setVersions(true)
+                .setPageToken(token)
+                .setFields("items(name,generation,timeCreated,timeDeleted),nextPageToken")
+                .execute();
+        return page(
+                page,
+                object -> new Version(
+                        Strings.nullToEmpty(object.getName()),
+                        object.getGeneration().toString(),
+                        Instant.ofEpochMilli(object.getTimeCreated().getValue()),
+                        object.getTimeDeleted() == null
+                                ? null
+                                : Instant.ofEpochMilli(object.getTimeDeleted().getValue())));
+    }
+
+    private static <T> Page<T> page(Objects page, Function<StorageObject, T> item) {
         List<StorageObject> items = page.getItems() == null ? List.of() : page.getItems();
-        return new Page(
-                items.stream()
-                        .map(object -> Strings.nullToEmpty(object.getName()))
-                        .toList(),
-                Strings.nullToEmpty(page.getNextPageToken()));
+        return new Page<>(items.stream().map(item).toList(), Strings.nullToEmpty(page.getNextPageToken()));
     }
 
     @Override

@@ -17,15 +17,18 @@ final class ResumingDownload extends InputStream {
 
     private final ObjectApi api;
     private final String key;
+    private final @Nullable String versionId;
     private final String version;
     private final @Nullable Long size;
     private final Duration retryDelay;
     private @Nullable InputStream content;
     private long position;
 
-    ResumingDownload(ObjectApi api, String key, ObjectApi.Download first, Duration retryDelay) {
+    ResumingDownload(
+            ObjectApi api, String key, @Nullable String versionId, ObjectApi.Download first, Duration retryDelay) {
         this.api = api;
         this.key = key;
+        this.versionId = versionId;
         this.version = first.version();
         this.size = first.length();
         this.retryDelay = retryDelay;
@@ -64,7 +67,7 @@ final class ResumingDownload extends InputStream {
     }
 
     private InputStream resume() throws IOException {
-        ObjectApi.Download rest = api.get(key, position);
+        ObjectApi.Download rest = api.get(key, versionId, position);
         content = rest.content();
         if (!rest.version().equals(version)) {
             throw new FileNotFoundException(key + " was replaced during its download");

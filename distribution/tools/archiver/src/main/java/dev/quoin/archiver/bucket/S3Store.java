@@ -5,6 +5,7 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_PARTIAL;
 import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Strings;
 import com.google.common.io.ByteStreams;
@@ -15,8 +16,10 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +46,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -231,10 +235,12 @@ public final class S3Store implements ObjectApi {
     }
 
     @Override
-    public Download get(String key, long offset) throws IOException {
+    public Download get(String key, @Nullable String versionId, long offset) throws IOException {
         try {
-            ResponseInputStream<GetObjectResponse> object = client.getObject(
-                    it -> it.bucket(bucket).key(key).range(offset == 0 ? null : "bytes=" + offset + "-"));
+            ResponseInputStream<GetObjectResponse> object = client.getObject(it -> it.bucket(bucket)
+                    .key(key)
+                    .versionId(versionId)
+                    .range(offset == 0 ? null : "bytes=" + offset + "-"));
             GetObjectResponse response = object.response();
             return new Download(
                     object,
@@ -247,7 +253,7 @@ public final class S3Store implements ObjectApi {
     }
 
     @Override
-    public Page list(String prefix, @Nullable String token) throws IOException {
+    public Page<String> list(String prefix, @Nullable String token) throws IOException {
         // Without the encoding, one key with a control character makes the whole page invalid XML.
         ListObjectsV2Response page = client.listObjectsV2(
                 it -> it.bucket(bucket).prefix(prefix).continuationToken(token).encodingType(EncodingType.URL));
@@ -256,11 +262,53 @@ public final class S3Store implements ObjectApi {
             throw new IOException(
                     "a listing is incomplete, and has no continuation token; the server must support ListObjectsV2");
         }
-        return new Page(
+        return new Page<>(
                 page.contents().stream()
                         .map(object -> Strings.nullToEmpty(object.key()))
                         .toList(),
                 next);
+    }
+
+    /** A token is the marker of the version, a line end, and the marker of the key. */
+    @Override
+    public Page<Version> versions(String prefix, @Nullable String token) throws IOException {
+        String[] markers = Objects.requireNonNullElse(token, "\n").split("\n", 2);
+        ListObjectVersionsResponse page;
+        try {
+            page = client.listObjectVersions(it -> it.bucket(bucket)
+                    .prefix(prefix)
+                    .versionIdMarker(Strings.emptyToNull(markers[0]))
+                    .keyMarker(Strings.emptyToNull(markers[1]))
+                    .encodingType(EncodingType.URL));
+        } catch (S3Exception e) {
+            if (e.statusCode() == HTTP_FORBIDDEN) {
+                throw new IOException(
+                        e.getMessage()
+                                + "; earlier versions need the rights s3:ListBucketVersions and s3:GetObjectVersion",
+                        e);
+            }
+            throw e;
+        }
+        // Amazon's times are whole seconds, and the SDK loses the order of a version and a marker. The stable sort lets
+        // the
+        // version count then, because a file too many does an archive no harm.
+        List<Version> versions = new ArrayList<>();
+        page.versions().forEach(it -> versions.add(new Version(it.key(), it.versionId(), it.lastModified(), null)));
+        page.deleteMarkers()
+                .forEach(it -> versions.add(
+                        new Version(markerKey(page, it.key()), it.versionId(), it.lastModified(), it.lastModified())));
+        versions.sort(Comparator.comparing(Version::key));
+        return new Page<>(
+                versions,
+                Objects.equals(page.isTruncated(), true)
+                        ? Strings.nullToEmpty(page.nextVersionIdMarker()) + "\n"
+                                + Strings.nullToEmpty(page.nextKeyMarker())
+                        : "");
+    }
+
+    /** The SDK decodes the keys of versions, but not those of delete markers. */
+    private static String markerKey(ListObjectVersionsResponse page, String key) {
+        return page.encodingType() == EncodingType.URL ? URLDecoder.decode(key, UTF_8) : key;
     }
 
     @Override

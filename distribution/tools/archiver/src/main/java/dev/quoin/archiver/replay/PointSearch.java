@@ -4,6 +4,7 @@ import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Catalog.Span;
 import dev.quoin.archiver.store.ClockError;
+import dev.quoin.archiver.store.MissingDataException;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Timeline;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ record PointSearch(Target target, Catalog timeline, Span span) {
                 return idle.get();
             }
             boolean several = catalog.newest() > 1;
-            throw new RefusedException("cannot restore " + target + ": "
+            throw new MissingDataException("cannot restore " + target + ": "
                     + timelines.stream()
                             .map(timeline -> (several ? "in timeline " + timeline.number() + " " : "")
                                     + whyNot(timeline, target))
@@ -78,7 +79,7 @@ record PointSearch(Target target, Catalog timeline, Span span) {
     static Catalog timeline(Catalog catalog, int number) throws RefusedException {
         Catalog timeline = catalog.timeline(number);
         if (timeline.files(ArchiveFile.Kind.BASE).isEmpty()) {
-            throw new RefusedException(
+            throw new MissingDataException(
                     "timeline " + number + " has no base snapshot; --timeline can be " + numbers(catalog.timelines()));
         }
         return timeline;

@@ -11,6 +11,7 @@ import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Catalog.Span;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.MissingDataException;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Position;
 import dev.quoin.archiver.store.RefusedException;
@@ -77,7 +78,7 @@ public final class Restorer {
         List<ArchiveFile> foreign = catalog.foreign();
         catalog.foreignWarning().ifPresent(steps::warn);
         if (catalog.all(ArchiveFile.Kind.BASE).isEmpty()) {
-            throw new RefusedException(catalog.manifest()
+            throw new MissingDataException(catalog.manifest()
                     .map(manifest -> !manifest.hadBase()
                             ? "the archive has no base snapshot yet"
                             : "the archive has lost its base snapshots")

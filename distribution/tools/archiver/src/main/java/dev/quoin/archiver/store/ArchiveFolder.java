@@ -2,6 +2,7 @@ package dev.quoin.archiver.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +45,11 @@ public record ArchiveFolder(ArchiveStore store, String path) implements ArchiveS
     @Override
     public String replace(String name, byte[] content, String version) throws IOException {
         return store.replace(key(name), content, version);
+    }
+
+    @Override
+    public ArchiveStore asOf(String prefix, Instant time) throws IOException {
+        return new ArchiveFolder(store.asOf(key(prefix), time), path);
     }
 
     private String key(String name) {

@@ -3,6 +3,7 @@ package dev.quoin.archiver.store;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,6 +42,14 @@ public interface ArchiveStore extends AutoCloseable {
     /** A bucket charges for each write, and has conditional writes in place of a lock. */
     default boolean isBucket() {
         return false;
+    }
+
+    /**
+     * Returns a read-only view of the files with the prefix as they were at a time, from a bucket's versions. It may also have files
+     * that were deleted before. It need not be closed, and is valid while this store is open.
+     */
+    default ArchiveStore asOf(String prefix, Instant time) throws IOException {
+        throw new RefusedException("only a bucket keeps earlier versions of its files");
     }
 
     /** As {@link #get}. */

@@ -94,7 +94,7 @@ public final class Catalog {
                 ? listed.stream().map(ArchiveFile::archive).collect(Collectors.toSet())
                 : Set.of(manifest.archive());
         if (archives.size() > 1) {
-            throw new RefusedException("there are files of several archives, and no " + Manifest.NAME
+            throw new MissingDataException("there are files of several archives, and no " + Manifest.NAME
                     + "; move them apart by the ID at the end of their names");
         }
         Map<Boolean, List<ArchiveFile>> own =

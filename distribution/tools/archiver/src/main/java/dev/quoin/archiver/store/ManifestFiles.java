@@ -89,7 +89,7 @@ public final class ManifestFiles {
     }
 
     private static RefusedException damaged(String name) {
-        return new RefusedException(name + " is damaged; delete it, and the other files can still be restored");
+        return new MissingDataException(name + " is damaged; delete it, and the other files can still be restored");
     }
 
     /** Returns empty if there is no such file. */

@@ -11,11 +11,14 @@ import dev.quoin.itests.support.http.FaultRelay;
 import dev.quoin.itests.support.http.FaultRelay.Fault;
 import dev.quoin.itests.support.http.MockBucket;
 import java.io.ByteArrayInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,5 +142,71 @@ class BucketTest {
                     .isExactlyInstanceOf(IOException.class)
                     .hasMessageStartingWith("GCS bucket backups");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void storeRefusesEveryUploadThatWasDamagedOnItsWay(Vendor vendor) throws IOException {
+        open(vendor);
+        byte[] large = Arrays.copyOf(CONTENT, Bucket.PART_BYTES + 1);
+        bucket.put("intact", new ByteArrayInputStream(large));
+        mock.refused = request -> {
+            if (request.body.length >= CONTENT.length) {
+                request.body[9] ^= 1;
+            }
+            return false;
+        };
+        for (byte[] content : List.of(CONTENT, large)) {
+            assertThatThrownBy(() -> bucket.put("db", new ByteArrayInputStream(content)))
+                    .hasMessageContaining("400");
+        }
+        assertThatThrownBy(() -> bucket.replace("m", CONTENT, ArchiveStore.NO_VERSION))
+                .hasMessageContaining("400");
+        assertThat(mock.objects).containsOnlyKeys("intact");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readsTheVersionThatWasCurrentAtEachTime(Vendor vendor) throws IOException {
+        open(vendor);
+        AtomicLong seconds = new AtomicLong();
+        mock.versionClock = () -> Instant.ofEpochSecond(seconds.incrementAndGet());
+        String key = "a/b +%41";
+        mock.store(key, "first".getBytes(UTF_8));
+        mock.store(key, "second".getBytes(UTF_8));
+        mock.remove(key);
+        mock.store(key, "third".getBytes(UTF_8));
+        mock.store("a/later", CONTENT);
+
+        // Azure does not record the time of a deletion.
+        List<String> states = List.of("", "first", "second", vendor == Vendor.AZURE ? "second" : "", "third");
+        for (int time = 0; time < states.size(); time++) {
+            ArchiveStore past = bucket.asOf("a/", Instant.ofEpochSecond(time));
+            if (states.get(time).isEmpty()) {
+                assertThat(past.list()).isEmpty();
+                assertThatThrownBy(() -> past.get(key)).isInstanceOf(FileNotFoundException.class);
+            } else {
+                assertThat(past.list()).containsExactly(key);
+                relay.once(Fault.CUT_RESPONSE, head -> true);
+                try (InputStream content = past.get(key)) {
+                    assertThat(content).hasContent(states.get(time));
+                }
+            }
+            assertThatThrownBy(() -> past.delete(key)).hasMessageContaining("can only be read");
+        }
+    }
+
+    @Test
+    void earlierStateNamesTheRightsAndTheHeapThatItNeeds() throws IOException {
+        open(Vendor.S3);
+        Instant time = Instant.EPOCH;
+        mock.refused = request -> true;
+        assertThatThrownBy(() -> bucket.asOf("", time)).hasMessageContaining("s3:ListBucketVersions");
+
+        BucketAsOf small = new BucketAsOf(bucket, time, 1024);
+        small.add(new ObjectApi.Version("a", "1", time, null));
+        small.add(new ObjectApi.Version("deleted", "2", time, time));
+        assertThatThrownBy(() -> small.add(new ObjectApi.Version("e", "3", time, null)))
+                .hasMessageContaining("larger heap");
     }
 }

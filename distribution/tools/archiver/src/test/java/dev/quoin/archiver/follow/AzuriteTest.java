@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
@@ -83,6 +84,18 @@ class AzuriteTest {
             }
             assertThatThrownBy(() -> store.replace("db", new byte[1], ArchiveStore.NO_VERSION))
                     .isInstanceOf(ConflictException.class);
+        }
+    }
+
+    /** Azurite keeps no versions, like an account whose blobs were written before versioning was turned on. */
+    @Test
+    void blobWithoutVersionsCountsFromItsLastChange() throws IOException {
+        try (ArchiveStore store = Vendor.AZURE.open(url, Vendor.PATIENT)) {
+            store.put("plain", new ByteArrayInputStream(new byte[] {7}));
+            assertThat(store.asOf("plain", Instant.EPOCH).list()).isEmpty();
+            try (InputStream content = store.asOf("plain", Instant.now()).get("plain")) {
+                assertThat(content).hasBinaryContent(new byte[] {7});
+            }
         }
     }
 }

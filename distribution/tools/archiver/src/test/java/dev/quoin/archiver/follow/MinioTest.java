@@ -24,6 +24,8 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +144,26 @@ class MinioTest {
                 S3Store.open(LOCKED, url, true, "", AwsBasicCredentials.create("nobody", "none"), Vendor.PATIENT)) {
             assertThatThrownBy(() -> stranger.put("db", new ByteArrayInputStream(large, 0, Bucket.PART_BYTES - 1)))
                     .hasMessageContaining("403");
+        }
+    }
+
+    @Test
+    void overwrittenAndDeletedArchiveIsRestoredFromLockedVersions(@TempDir Path directory) throws Exception {
+        try (ArchiveStore store =
+                new ArchiveFolder(S3Store.open(LOCKED, url, true, "", CREDENTIALS, Vendor.PATIENT), "a b+c")) {
+            DeletionScenario.run(directory, store, InstantSource.system());
+            assertThat(store.asOf("", Instant.now()).list()).isEmpty();
+        }
+    }
+
+    @Test
+    void listsVersionsBeyondOnePage() throws IOException {
+        try (ArchiveStore store =
+                new ArchiveFolder(S3Store.open(LOCKED, url, true, "", CREDENTIALS, Vendor.PATIENT), "d e")) {
+            for (int i = 0; i < 1_020; i++) {
+                store.put("file" + i / 3, new ByteArrayInputStream(new byte[1]));
+            }
+            assertThat(store.asOf("", Instant.now()).list()).hasSize(340);
         }
     }
 

@@ -61,7 +61,7 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
 
     private final Path work;
     private final AtomicLong elapsed = new AtomicLong();
-    private final ArchiveStore files;
+    private ArchiveStore files;
     private Archiver.Settings settings = Archiver.Settings.DEFAULTS;
     private @Nullable Archiver archiver;
     private Archiver.@Nullable Run run;
@@ -195,6 +195,11 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     void putAndSettle(String key) throws Exception {
         cluster.put(key);
         settle();
+    }
+
+    /** Makes restores and checks read another store. */
+    void readFrom(ArchiveStore other) {
+        files = other;
     }
 
     Catalog catalog() throws IOException {

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.CRC32C;
 
 /** The JSON API of Google Cloud Storage, and a token endpoint at {@code /token} for service accounts. */
 public final class MockGcs extends MockBucket {
@@ -57,6 +60,11 @@ public final class MockGcs extends MockBucket {
                     200, "", "Location", "http://" + request.header("Host") + "/session?id=" + (sessions.size() - 1));
         } else if (request.method.equals("PUT")) {
             upload(request, sessions.get(Integer.parseInt(request.query.getOrDefault("id", ""))));
+        } else if (request.query.containsKey("versions")) {
+            listVersions(request);
+        } else if (request.query.containsKey("generation")) {
+            String id = request.query.get("generation");
+            download(request, content(key, it -> Integer.toString(it.id()).equals(id)), "x-goog-generation", id);
         } else if (key.isEmpty()) {
             List<String> page =
                     page(request.query.getOrDefault("prefix", ""), request.query.getOrDefault("pageToken", ""));
@@ -69,7 +77,7 @@ public final class MockGcs extends MockBucket {
         } else if (!objects.containsKey(key)) {
             json(request, 404, "{\"error\":{\"code\":404,\"message\":\"No such object\"}}");
         } else if (request.method.equals("DELETE")) {
-            objects.remove(key);
+            remove(key);
             request.reply(204, "");
         } else {
             download(request, key, "x-goog-generation", version(key));
@@ -87,6 +95,8 @@ public final class MockGcs extends MockBucket {
             json(request, 200, "{\"generation\":" + tag(session.key()) + "}");
         } else if (!range.endsWith("/" + size)) {
             request.reply(308, "", size == 0 ? new String[0] : new String[] {"Range", "bytes=0-" + (size - 1)});
+        } else if (!List.of("", hash(session)).contains(request.header("X-Goog-Hash"))) {
+            json(request, 400, "{\"error\":{\"code\":400,\"message\":\"Provided CRC32C doesn't match\"}}");
         } else if (isLocked(session.key())) {
             refuse(request);
         } else if (!session.condition().isEmpty() && !session.condition().equals(version(session.key()))) {
@@ -96,5 +106,33 @@ public final class MockGcs extends MockBucket {
             finished.add(session);
             json(request, 200, "{\"generation\":" + tag(session.key()) + "}");
         }
+    }
+
+    private static String hash(Session session) {
+        CRC32C crc = new CRC32C();
+        crc.update(session.content().toByteArray());
+        return "crc32c="
+                + Base64.getEncoder()
+                        .encodeToString(ByteBuffer.allocate(4)
+                                .putInt((int) crc.getValue())
+                                .array());
+    }
+
+    private void listVersions(Request request) throws IOException {
+        List<Change> page = changes(request, request.query.getOrDefault("pageToken", ""), false);
+        List<String> items =
+                page.stream().filter(it -> it.content() != null).map(this::item).toList();
+        json(request, 200, "{\"items\":" + items + ",\"nextPageToken\":\"" + nextChange(page) + "\"}");
+    }
+
+    private String item(Change change) {
+        String end = history.stream()
+                .skip(change.id())
+                .filter(later -> later.key().equals(change.key()))
+                .findFirst()
+                .map(later -> ",\"timeDeleted\":\"" + later.time() + "\"")
+                .orElse("");
+        return "{\"name\":\"%s\",\"generation\":\"%s\",\"timeCreated\":\"%s\"%s}"
+                .formatted(change.key(), change.id(), change.time(), end);
     }
 }
