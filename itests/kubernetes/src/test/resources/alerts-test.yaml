@@ -1,4 +1,4 @@
-# For "promtool test rules": every alert fires for the namespace "bad", and none for "good".
+# For "promtool test rules": every alert of the group "quoin" fires for the namespace "bad", and none for "good".
 rule_files: [alerts.yaml]
 tests:
 - interval: 1m
@@ -41,10 +41,8 @@ tests:
   - {series: 'etcd_operator_cluster_alarms{namespace="good"}', values: '0+0x40'}
   - {series: 'etcd_operator_leader{namespace="bad"}', values: '0+0x40'}
   - {series: 'etcd_operator_leader{namespace="good"}', values: '1+0x40'}
-  - {series: 'etcd_operator_backups_attempt_total{namespace="bad"}', values: '0+1x40'}
-  - {series: 'etcd_operator_backups_attempt_total{namespace="good"}', values: '0+1x40'}
-  - {series: 'etcd_operator_backups_success_total{namespace="bad"}', values: '0+0x40'}
-  - {series: 'etcd_operator_backups_success_total{namespace="good"}', values: '0+1x40'}
+  - {series: 'etcd_operator_backups_failing{namespace="bad"}', values: '1+0x40'}
+  - {series: 'etcd_operator_backups_failing{namespace="good"}', values: '0+0x40'}
   promql_expr_test:
   - expr: count by (namespace) (ALERTS{alertstate="firing"})
     eval_time: 30m

@@ -6,6 +6,7 @@ metadata:
 spec:
   selfSigned: {}
 ---
+# The authority of clients, and of the members' client ports.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -16,7 +17,7 @@ spec:
   commonName: secure-ca
   isCA: true
   duration: 87600h
-  # With a new key, members would not trust each other until all certificates were renewed.
+  # With a new key, clients and members would not trust each other until all certificates were renewed.
   privateKey: {rotationPolicy: Never}
 ---
 apiVersion: cert-manager.io/v1
@@ -26,13 +27,34 @@ metadata:
 spec:
   ca: {secretName: secure-ca}
 ---
+# The authority of peers. Each of its certificates can read and change all data, so issue no other from it.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: secure-peer-ca
+spec:
+  secretName: secure-peer-ca
+  issuerRef: {name: secure-self-signed}
+  commonName: secure-peer-ca
+  isCA: true
+  duration: 87600h
+  # With a new key, members would not trust each other until all certificates were renewed.
+  privateKey: {rotationPolicy: Never}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: secure-peer-ca
+spec:
+  ca: {secretName: secure-peer-ca}
+---
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: secure-peer
 spec:
   secretName: secure-peer
-  issuerRef: {name: secure-ca}
+  issuerRef: {name: secure-peer-ca}
   commonName: secure-peer
   usages: [digital signature, key encipherment, server auth, client auth]
   dnsNames: ["*.secure.etcd.svc", "*.secure.etcd.svc.cluster.local"]
@@ -73,6 +95,7 @@ spec:
     static:
       member: {peerSecret: secure-peer, serverSecret: secure-server}
       operatorSecret: secure-operator
+      mountOperatorSecret: false
   pod:
     resources:
       requests: {cpu: 500m, memory: 2Gi}

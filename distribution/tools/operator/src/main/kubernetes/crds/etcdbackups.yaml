@@ -42,6 +42,7 @@ spec:
                 description: Client URLs. The snapshot is taken from the member with the highest revision.
                 type: array
                 items: {type: string}
+              clientCASecret: {type: string, description: A Secret whose ca.crt replaces the authorities in clientTLSSecret.}
               clientTLSSecret:
                 description: A Secret with the keys etcd-client.crt, etcd-client.key and etcd-client-ca.crt, or with tls.crt, tls.key and ca.crt.
                 type: string
@@ -102,6 +103,17 @@ spec:
               failures: {type: integer, description: How many attempts in a row have failed. It sets the delay before the next.}
               message: {type: string, description: "The progress of a running attempt, or a warning."}
               observedGeneration: {type: integer}
+              conditions:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    type: {type: string, description: Ready or Failed.}
+                    status: {type: string}
+                    reason: {type: string}
+                    message: {type: string}
+                    lastTransitionTime: {type: string, format: date-time}
+                    observedGeneration: {type: integer}
               lastExecutionDate: {type: string, format: date-time, description: When the last attempt started.}
               ownedPath: {type: string, description: "The store and path that this backup has written to, and that others are refused."}
               timeline: {type: integer, description: The timeline that a continuous backup writes.}

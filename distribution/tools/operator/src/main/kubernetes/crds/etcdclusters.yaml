@@ -116,6 +116,15 @@ spec:
                       operatorSecret:
                         description: A Secret with etcd-client.crt, etcd-client.key and etcd-client-ca.crt, or with tls.crt, tls.key and ca.crt.
                         type: string
+                      peerCASecret:
+                        description: A Secret whose ca.crt replaces the authorities in peerSecret.
+                        type: string
+                      clientCASecret:
+                        description: A Secret whose ca.crt replaces the authorities in serverSecret and operatorSecret.
+                        type: string
+                      mountOperatorSecret:
+                        description: Whether the members' pods mount operatorSecret, which they do not need. Default true.
+                        type: boolean
               pod:
                 description: How pods are made. A change replaces the members one at a time.
                 type: object

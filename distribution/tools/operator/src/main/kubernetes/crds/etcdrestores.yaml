@@ -43,6 +43,7 @@ spec:
                   name: {type: string, description: An EtcdCluster in this namespace.}
               revision: {type: integer, description: Restore this revision of a continuous backup.}
               time: {type: string, description: "Restore this time (RFC 3339) of a continuous backup, or \"latest\"."}
+              asOf: {type: string, description: "Read a versioned bucket as it was at this time (RFC 3339), before files were overwritten or deleted."}
               timeline: {type: integer, description: "The timeline of that revision or time. Needed only if it is in several."}
               encryptionSecret: {type: string, description: "For an encrypted continuous backup, a Secret with the key private-key."}
               revisionBump: {type: integer, description: What is added to the revision. Default 1000000000.}
@@ -82,6 +83,17 @@ spec:
               reason: {type: string, description: Why the restore failed.}
               message: {type: string, description: "What the restore is doing or waiting for; once it has succeeded, its warnings."}
               observedGeneration: {type: integer}
+              conditions:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    type: {type: string, description: Ready or Failed.}
+                    status: {type: string}
+                    reason: {type: string}
+                    message: {type: string}
+                    lastTransitionTime: {type: string, format: date-time}
+                    observedGeneration: {type: integer}
               plan:
                 description: Recorded once the backup is verified.
                 type: object

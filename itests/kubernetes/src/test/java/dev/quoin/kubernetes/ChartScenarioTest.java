@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What helm makes of the chart, and what promtool says of its queries. It needs no node. */
 @Tag("long")
@@ -54,13 +56,14 @@ final class ChartScenarioTest {
                 .isTrue();
     }
 
-    @Test
-    void alertsFireOnFaultsOnly() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"alerts-test.yaml", "silence-test.yaml"})
+    void alertsFireOnFaultsOnly(String tests) throws IOException {
         JsonNode rules =
                 render("monitoring: {alerts: true}").get("PrometheusRule").path("spec");
         Path file = Files.writeString(directory.resolve("alerts.yaml"), YAML.writeValueAsString(rules));
         assertThat(run("promtool", "check", "rules", file.toString())).contains("SUCCESS");
-        Path cases = Files.copy(Path.of("src/test/resources/alerts-test.yaml"), directory.resolve("cases.yaml"));
+        Path cases = Files.copy(Path.of("src/test/resources", tests), directory.resolve("cases.yaml"));
         assertThat(run("promtool", "test", "rules", cases.toString())).contains("SUCCESS");
     }
 
@@ -86,7 +89,7 @@ final class ChartScenarioTest {
     /** The objects by kind. */
     private Map<String, JsonNode> render(String values) throws IOException {
         Path file = Files.writeString(directory.resolve("values.yaml"), values);
-        String all = run("helm", "template", "test", Programs.CHART, "--values=" + file);
+        String all = run("helm", "template", "test", Programs.CHART, "--namespace=good", "--values=" + file);
         return YAML.readerFor(JsonNode.class).<JsonNode>readValues(all).readAll().stream()
                 .collect(Collectors.toMap(object -> object.path("kind").asText(), object -> object));
     }

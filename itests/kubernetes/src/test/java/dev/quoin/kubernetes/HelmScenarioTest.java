@@ -53,11 +53,11 @@ final class HelmScenarioTest {
     }
 
     /** A member that is alone has no metrics of peers. */
-    private static void assertMonitoredMetricsExist(Pod member) throws IOException {
+    static void assertMonitoredMetricsExist(Pod member) throws IOException {
         String served = Http.get("http://" + member.getStatus().getPodIP() + ":2381/metrics");
         String used = Files.readString(Path.of(Programs.CHART, "monitoring/alerts.yaml"))
                 + Files.readString(Path.of(Programs.CHART, "monitoring/dashboard.json"));
-        assertThat(Pattern.compile("\\b(quoin|etcd_(server|disk|mvcc)|grpc|jvm|process)_\\w+")
+        assertThat(Pattern.compile("\\b(quoin(?!_archiver)|etcd_(server|disk|mvcc|debugging)|grpc|jvm|process)_\\w+")
                         .matcher(used)
                         .results()
                         .map(MatchResult::group))

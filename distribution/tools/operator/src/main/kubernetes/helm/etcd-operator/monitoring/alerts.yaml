@@ -93,8 +93,113 @@ groups:
     annotations:
       summary: 'No operator in {{ $labels.namespace }} holds the Lease. See its log.'
   - alert: EtcdBackupFailing
-    expr: increase(etcd_operator_backups_attempt_total[15m]) > 0 and increase(etcd_operator_backups_success_total[15m]) == 0
+    expr: etcd_operator_backups_failing > 0
     for: 10m
     labels: {severity: warning}
     annotations:
       summary: 'Backup {{ $labels.namespace }}/{{ $labels.name }} keeps failing. See status.Reason of the EtcdBackup.'
+# Work that has stopped without an error. An alert on a series that has vanished ends after a day.
+- name: quoin-liveness
+  rules:
+  - alert: QuoinMemberNotReady
+    expr: quoin_server_ready{etcd_cluster!=""} == 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.pod }} runs but does not serve. See its /readyz.'
+  # The metric is the result of the last request for /readyz.
+  - alert: QuoinBackgroundTaskFailing
+    expr: etcd_server_healthcheck{etcd_cluster!="",name="background_tasks"} == 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'A task of {{ $labels.namespace }}/{{ $labels.pod }}, such as lease expiry, keeps failing. See its /readyz.'
+  - alert: QuoinCompactionStopped
+    expr: |
+      etcd_debugging_mvcc_compact_revision{etcd_cluster!=""} == etcd_debugging_mvcc_compact_revision offset 1d
+      and etcd_debugging_mvcc_current_revision - etcd_debugging_mvcc_current_revision offset 1d > 100000
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.pod }} has made over 100,000 revisions in a day, and compacted none. Check what compacts it.'
+  - alert: QuoinScrubStopped
+    expr: quoin_server_scrub_bytes_total{etcd_cluster!=""} offset 3d > 0 and changes(quoin_server_scrub_bytes_total[3d]) == 0
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.pod }} has not verified its stored checksums for three days. See its log and --scrub-interval.'
+  - alert: QuoinIssuerKeysStale
+    expr: quoin_oidc_failing_issuers{etcd_cluster!=""} > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.pod }} cannot fetch the keys of an OIDC issuer. See its log.'
+  - alert: QuoinArchiverBehind
+    expr: quoin_archiver_lag_seconds > 60 or quoin_archiver_failing > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The archiver {{ $labels.instance }} is over a minute behind, or keeps failing. See its log.'
+  - alert: QuoinArchiverDown
+    expr: |
+      group by (job, namespace) (
+        (up == 0 and on (job, instance) last_over_time(quoin_archiver_lag_seconds[1d]))
+        or (last_over_time(quoin_archiver_lag_seconds[1d]) unless on (job, namespace) quoin_archiver_lag_seconds))
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'An archiver of the job {{ $labels.job }} does not answer or is gone. Start it before the members drop their log.'
+  # This needs no metrics of the archiver, and lasts until the members that it has read from restart.
+  - alert: QuoinLogNotArchived
+    expr: time() - max by (namespace, etcd_cluster) (quoin_archive_last_read_timestamp_seconds{etcd_cluster!=""} > 0) > 600
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'No archiver reads the log of {{ $labels.namespace }}/{{ $labels.etcd_cluster }} any more. Check the continuous backup.'
+  # A pod that is gone or pending is no target, and so does not raise QuoinMemberDown.
+  - alert: EtcdClusterMembersMissing
+    expr: etcd_operator_cluster_ready_members < etcd_operator_cluster_desired_members
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.Namespace }}/{{ $labels.ClusterName }} has fewer healthy members than its size. See status.reason of the EtcdCluster.'
+  - alert: EtcdClusterNotScraped
+    expr: |
+      etcd_operator_cluster_desired_members unless on (Namespace, ClusterName)
+      label_join(label_join(up{etcd_cluster!=""}, "Namespace", "", "namespace"), "ClusterName", "", "etcd_cluster")
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'No member of {{ $labels.Namespace }}/{{ $labels.ClusterName }} is scraped, so their alerts cannot fire. Check the PodMonitor.'
+  - alert: EtcdClusterNotReconciled
+    expr: changes(etcd_operator_cluster_reconcile_duration_count[15m]) == 0 and etcd_operator_cluster_reconcile_duration_count
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The operator has stopped checking {{ $labels.ClusterName }}, so its status is outdated. See the log of the operator.'
+  - alert: EtcdOperatorDown
+    expr: group by (namespace) (last_over_time(etcd_operator_leader[1d])) unless on (namespace) etcd_operator_leader
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'No operator in {{ $labels.namespace }} answers, so no backup is taken and no member is replaced. Check its Deployment.'
+  - alert: EtcdBackupOverdue
+    expr: etcd_operator_backups_deadline_timestamp_seconds < time()
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'Backup {{ $labels.namespace }}/{{ $labels.name }} is overdue. See status.lastSuccessDate and status.message of the EtcdBackup.'
+  - alert: EtcdBackupGone
+    expr: |
+      group by (namespace, name) (last_over_time(etcd_operator_backups_deadline_timestamp_seconds[1d]))
+      unless on (namespace, name) etcd_operator_backups_deadline_timestamp_seconds
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'No operator runs the backup {{ $labels.namespace }}/{{ $labels.name }} any more. Unless you have deleted it on purpose, check the EtcdBackup and the operator.'
+  - alert: EtcdBackupRetentionFailing
+    expr: increase(etcd_operator_backups_retention_failures_total[1d]) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'Backup {{ $labels.namespace }}/{{ $labels.name }} could not delete old files within the last day. See the events of the EtcdBackup.'

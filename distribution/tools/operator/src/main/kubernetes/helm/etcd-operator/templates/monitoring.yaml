@@ -51,7 +51,16 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: {{- include "etcd-operator.monitoringMetadata" . | nindent 2 }}
-spec: {{- .Files.Get "monitoring/alerts.yaml" | nindent 2 }}
+spec: {{- .Files.Get "monitoring/alerts.yaml" | trim | nindent 2 }}
+  # Only the chart knows that an operator must exist. This takes over when EtcdOperatorDown ends.
+  - name: quoin-installation
+    rules:
+    - alert: EtcdOperatorNotScraped
+      expr: absent_over_time(etcd_operator_leader{namespace={{ .Release.Namespace | quote }}}[23h])
+      for: 15m
+      labels: {severity: critical}
+      annotations:
+        summary: Prometheus has no metrics of the operator in {{ .Release.Namespace }}. Check its Deployment and the ServiceMonitor.
 {{- end }}
 {{- if $monitoring.dashboard }}
 ---

@@ -1,6 +1,8 @@
 package dev.quoin.operator.backup;
 
+import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.Metrics;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 
@@ -13,6 +15,7 @@ final class BackupMetrics {
     private final Metrics.Family duration;
     private final Metrics.Family timeline;
     private final Metrics.Family failing;
+    private final Metrics.Family deadline;
     private final Metrics.Family retentionFailures;
 
     BackupMetrics(Metrics metrics) {
@@ -24,6 +27,9 @@ final class BackupMetrics {
         duration = metrics.gauge("etcd_operator_backups_duration_seconds", "Duration of the last attempt");
         timeline = metrics.gauge("etcd_operator_backups_timeline", "The timeline that a continuous backup writes");
         failing = metrics.gauge("etcd_operator_backups_failing", "1 from a failed attempt until the next success");
+        deadline = metrics.gauge(
+                "etcd_operator_backups_deadline_timestamp_seconds",
+                "Unix time by which a periodic or continuous backup should have its next success");
         retentionFailures = metrics.counter(
                 "etcd_operator_backups_retention_failures_total", "Backups after which old files could not be deleted");
     }
@@ -49,13 +55,28 @@ final class BackupMetrics {
         size.set(status.size() == null ? 0 : status.size().doubleValue(), labels(backup));
         failing.set(status.reason() == null ? 0 : 1, labels(backup));
         retentionFailures.add(0, labels(backup));
+        showDeadline(backup, status);
         if (status.timeline() != null) {
             timeline.set(status.timeline(), labels(backup));
         }
     }
 
+    private void showDeadline(EtcdBackup backup, BackupStatus status) {
+        try {
+            BackupSpec spec = BackupSpec.parse(backup.getSpec());
+            if (spec.periodic()) {
+                Instant created = Instant.parse(backup.getMetadata().getCreationTimestamp());
+                deadline.set((double) spec.deadline(status, created).getEpochSecond(), labels(backup));
+            } else {
+                deadline.remove(labels(backup));
+            }
+        } catch (InvalidSpecException e) {
+            // The backup shows as failing, and keeps the deadline of its last valid spec.
+        }
+    }
+
     void forget(EtcdBackup backup) {
-        List.of(attempts, successes, lastSuccess, size, duration, timeline, failing, retentionFailures)
+        List.of(attempts, successes, lastSuccess, size, duration, timeline, failing, deadline, retentionFailures)
                 .forEach(family -> family.remove(labels(backup)));
     }
 

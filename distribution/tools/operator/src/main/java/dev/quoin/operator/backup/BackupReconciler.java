@@ -97,7 +97,13 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             return Optional.empty();
         }
         try {
+            if (backup.getStatus() != null) {
+                // A status that an earlier operator has written has no conditions yet.
+                write(backup, backup.status());
+            }
             BackupSpec spec = BackupSpec.parse(backup.getSpec());
+            // An attempt that hangs must not keep the series from appearing after a restart.
+            metrics.show(backup, backup.status());
             Archiver.Settings archiving = spec.continuous();
             if (archiving != null) {
                 uploads.discard(backup);
@@ -249,6 +255,6 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     }
 
     private void write(EtcdBackup backup, BackupStatus status) {
-        Statuses.write(kubernetes, backup, status);
+        Statuses.write(kubernetes, backup, status.withConditions(clock.instant()));
     }
 }

@@ -5,6 +5,7 @@ import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.SecretData;
+import dev.quoin.operator.runtime.TlsKeys;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
@@ -66,6 +67,11 @@ final class BackupRun {
                 ? null
                 : SecretData.read(kubernetes, namespace, spec.tlsSecret(), "spec.clientTLSSecret")
                         .secret();
+        if (tls != null && !spec.caSecret().isEmpty()) {
+            SecretData authorities = SecretData.read(kubernetes, namespace, spec.caSecret(), "spec.clientCASecret");
+            authorities.required(TlsKeys.CA);
+            tls = TlsKeys.CLIENT.trusting(tls, authorities.secret());
+        }
         try {
             return EtcdConnection.open(builder, tls);
         } catch (IOException e) {

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 record BackupSpec(
         List<String> endpoints,
         String tlsSecret,
+        String caSecret,
         String authSecret,
         String encryptionSecret,
         Location location,
@@ -38,6 +39,7 @@ record BackupSpec(
     private static final long BACKUPS_MAX = 50_000;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+    private static final Duration ARCHIVER_LAG_MAX = Duration.ofMinutes(5);
     private static final int RETRY_DOUBLINGS_MAX = 4;
     private static final int SINGLE_ATTEMPTS_MAX = 10;
     private static final Pattern ENDPOINT =
@@ -56,9 +58,14 @@ record BackupSpec(
         if (!encryption.isEmpty() && !policy.flag("continuous")) {
             throw spec.invalid("encryptionSecret", "needs backupPolicy.continuous: true; snapshots are not encrypted");
         }
+        if (!spec.name("clientCASecret").isEmpty()
+                && spec.name("clientTLSSecret").isEmpty()) {
+            throw spec.invalid("clientTLSSecret", "is required with clientCASecret");
+        }
         return new BackupSpec(
                 endpoints,
                 spec.name("clientTLSSecret"),
+                spec.name("clientCASecret"),
                 spec.name("clientAuthSecret"),
                 encryption,
                 Location.parse(spec, "storageType"),
@@ -98,6 +105,16 @@ record BackupSpec(
     /** Whether it keeps several files at its path, and deletes old ones. */
     boolean periodic() {
         return !interval.isZero() || continuous != null;
+    }
+
+    /** The time by which a {@link #periodic} backup that works has its next success. */
+    Instant deadline(BackupStatus status, Instant created) {
+        String last = status.lastSuccessDate();
+        return last == null
+                ? created.plus(timeout)
+                : OffsetDateTime.parse(last)
+                        .toInstant()
+                        .plus(continuous != null ? ARCHIVER_LAG_MAX : interval.plus(timeout));
     }
 
     /** When the next attempt is due; empty for never. It depends only on the status, so a restart keeps the schedule. */

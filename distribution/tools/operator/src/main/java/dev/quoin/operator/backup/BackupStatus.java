@@ -5,13 +5,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.operator.runtime.Conditions;
+import io.fabric8.kubernetes.api.model.Condition;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of an {@link EtcdBackup}. The fields from {@code etcdVersion} on describe the last verified backup.
+ * The status of an {@link EtcdBackup}. The fields from {@code etcdVersion} to {@code sha256} describe the last verified backup.
  *
  * @param phase null if coreos's operator wrote the status
  * @param succeeded whether the last finished attempt did
@@ -41,7 +44,8 @@ public record BackupStatus(
         @Nullable String lastSuccessDate,
         @Nullable String path,
         @Nullable Long size,
-        @Nullable String sha256) {
+        @Nullable String sha256,
+        @Nullable List<Condition> conditions) {
 
     static final String PENDING = "Pending";
     static final String RUNNING = "Running";
@@ -49,7 +53,7 @@ public record BackupStatus(
     static final String FAILED = "Failed";
 
     static final BackupStatus EMPTY = new BackupStatus(
-            PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     BackupStatus started(long generation, Instant now) {
         return attempt(
@@ -88,7 +92,8 @@ public record BackupStatus(
                 lastSuccessDate,
                 path,
                 size,
-                sha256);
+                sha256,
+                conditions);
     }
 
     BackupStatus saved(BackupRun.Saved saved, Instant now) {
@@ -108,7 +113,8 @@ public record BackupStatus(
                 date(now),
                 saved.path(),
                 saved.snapshot().size(),
-                saved.snapshot().sha256());
+                saved.snapshot().sha256(),
+                conditions);
     }
 
     /** That of a continuous backup, whose last success is the newest point that can be restored. */
@@ -131,7 +137,35 @@ public record BackupStatus(
                 newest == null ? lastSuccessDate : date(Instant.ofEpochMilli(newest.time())),
                 folder,
                 null,
-                null);
+                null,
+                conditions);
+    }
+
+    /** Brings the conditions up to date with the other fields. */
+    BackupStatus withConditions(Instant now) {
+        Conditions next = new Conditions(conditions, observedGeneration, now);
+        // During an attempt the fields still have the result of the one before, which may have had another spec.
+        boolean attempting = lastExecutionDate != null && (PENDING.equals(phase) || RUNNING.equals(phase));
+        boolean ready = succeeded && (!attempting || next.held(Conditions.READY));
+        String failure = !attempting || next.held(Conditions.FAILED) ? reason : null;
+        return new BackupStatus(
+                phase,
+                succeeded,
+                reason,
+                failures,
+                message,
+                observedGeneration,
+                lastExecutionDate,
+                ownedPath,
+                timeline,
+                encryptionKey,
+                etcdVersion,
+                etcdRevision,
+                lastSuccessDate,
+                path,
+                size,
+                sha256,
+                next.of(ready, failure, phase, message));
     }
 
     private BackupStatus attempt(
@@ -158,7 +192,8 @@ public record BackupStatus(
                 lastSuccessDate,
                 path,
                 size,
-                sha256);
+                sha256,
+                conditions);
     }
 
     private static String date(Instant time) {

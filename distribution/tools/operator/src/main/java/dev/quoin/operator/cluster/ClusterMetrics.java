@@ -21,6 +21,7 @@ final class ClusterMetrics {
     private final Family failed;
     private final Family duration;
     private final Family reconcileFailed;
+    private final Family desired;
 
     /** The gauges that each cluster has, and how its status gives their values. */
     private final Map<Family, ToIntFunction<ClusterStatus>> gauges;
@@ -36,6 +37,7 @@ final class ClusterMetrics {
         failed = metrics.counter(CONTROLLER + "_failed", "Total number of clusters failed");
         duration = metrics.histogram(CLUSTER + "reconcile_duration", "Duration of a reconcile in seconds");
         reconcileFailed = metrics.counter(CLUSTER + "reconcile_failed", "Total number of failed reconciles");
+        desired = metrics.gauge(CLUSTER + "desired_members", "Number of members that the spec asks for");
         gauges = Map.of(
                 metrics.gauge(CLUSTER + "ready_members", "Number of healthy voting members"),
                 ClusterStatus::readyMembers,
@@ -59,6 +61,9 @@ final class ClusterMetrics {
         }
         total.set(generations.size());
         duration.observe(seconds, "ClusterName", key.get(1));
+        int size =
+                cluster.getSpec() == null ? 0 : cluster.getSpec().path("size").asInt();
+        desired.set(size, "ClusterName", key.get(1), "Namespace", key.get(0));
         gauges.forEach((gauge, value) ->
                 gauge.set(value.applyAsInt(status), "ClusterName", key.get(1), "Namespace", key.get(0)));
     }
@@ -69,6 +74,7 @@ final class ClusterMetrics {
             deleted.add(1);
             total.set(generations.size());
             duration.remove("ClusterName", key.get(1));
+            desired.remove("ClusterName", key.get(1), "Namespace", key.get(0));
             gauges.keySet().forEach(gauge -> gauge.remove("ClusterName", key.get(1), "Namespace", key.get(0)));
         }
     }

@@ -160,18 +160,31 @@ public final class ClusterObjects {
 
     /** Without them a member's pod would be accepted, but never start. */
     public void requireMemberSecrets(ClusterSpec.Tls tls) throws InvalidSpecException {
-        requireSecret("spec.TLS.static.member.peerSecret", tls.peerSecret(), TlsKeys.PEER);
-        requireSecret("spec.TLS.static.member.serverSecret", tls.serverSecret(), TlsKeys.SERVER);
-        requireSecret(OPERATOR_SECRET, tls.operatorSecret(), TlsKeys.CLIENT);
+        requireSecret("spec.TLS.static.member.peerSecret", tls.peerSecret(), tls.peerCaSecret(), TlsKeys.PEER);
+        requireSecret("spec.TLS.static.member.serverSecret", tls.serverSecret(), tls.clientCaSecret(), TlsKeys.SERVER);
+        requireSecret(OPERATOR_SECRET, tls.operatorSecret(), tls.clientCaSecret(), TlsKeys.CLIENT);
     }
 
-    private void requireSecret(String field, @Nullable String secretName, TlsKeys keys) throws InvalidSpecException {
+    private void requireSecret(String field, @Nullable String secretName, @Nullable String caSecret, TlsKeys keys)
+            throws InvalidSpecException {
         try {
             if (secretName != null) {
-                keys.read(secret(field, secretName, List.of()));
+                keys.read(tlsSecret(field, secretName, caSecret, keys));
             }
         } catch (IOException e) {
             throw new InvalidSpecException(field, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns a TLS Secret, with the authorities of the CA Secret if there is one. */
+    Secret tlsSecret(String field, String secretName, @Nullable String caSecret, TlsKeys keys)
+            throws InvalidSpecException {
+        Secret secret = secret(field, secretName, List.of());
+        String caField = "spec.TLS.static." + (keys == TlsKeys.PEER ? "peerCASecret" : "clientCASecret");
+        try {
+            return caSecret == null ? secret : keys.trusting(secret, secret(caField, caSecret, List.of()));
+        } catch (IOException e) {
+            throw new InvalidSpecException(caField, String.valueOf(e.getMessage()));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.plan.MemberChecks.Content;
 import dev.quoin.operator.runtime.SecretData;
+import dev.quoin.operator.runtime.TlsKeys;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -41,7 +42,11 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
             return connector.connect(urls, null, login);
         }
         try {
-            return connector.connect(urls, objects.secret(ClusterObjects.OPERATOR_SECRET, secret, List.of()), login);
+            return connector.connect(
+                    urls,
+                    objects.tlsSecret(
+                            ClusterObjects.OPERATOR_SECRET, secret, spec.tls().clientCaSecret(), TlsKeys.CLIENT),
+                    login);
         } catch (IOException e) {
             throw new InvalidSpecException(ClusterObjects.OPERATOR_SECRET, String.valueOf(e.getMessage()));
         }
@@ -120,7 +125,7 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
                 }
             }
         }
-        ClusterSpec plain = connectionSpec(new ClusterSpec.Tls(null, null, null), "");
+        ClusterSpec plain = connectionSpec(ClusterSpec.Tls.NONE, "");
         return new Observation(cluster, plain, pods, claims, new EtcdAdmin.Survey(), false);
     }
 
@@ -130,6 +135,7 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
         spec.putObject("TLS")
                 .putObject("static")
                 .put("operatorSecret", tls.operatorSecret())
+                .put("clientCASecret", tls.clientCaSecret())
                 .putObject("member")
                 .put("peerSecret", tls.peerSecret())
                 .put("serverSecret", tls.serverSecret());

@@ -22,6 +22,7 @@ final class EtcdContainer {
     static final int METRICS_PORT = 2381;
     static final String PEER_TLS = "/etc/etcdtls/member/peer-tls";
     static final String SERVER_TLS = "/etc/etcdtls/member/server-tls";
+    static final String CA_BUNDLE = "ca-bundle.crt";
 
     private static final String LEVEL_VARIABLE = "ETCD_COMPATIBILITY_LEVEL";
 
@@ -86,18 +87,19 @@ final class EtcdContainer {
         command.add("--listen-peer-urls=" + url(spec.tls().peer(), "0.0.0.0", PEER_PORT));
         command.add("--listen-client-urls=" + url(spec.tls().client(), "0.0.0.0", CLIENT_PORT));
         if (spec.tls().peer()) {
-            command.addAll(tlsFlags("--peer-", PEER_TLS + "/peer"));
+            command.addAll(tlsFlags("--peer-", PEER_TLS, "peer", spec.tls().peerCaSecret() != null));
         }
         if (spec.tls().client()) {
-            command.addAll(tlsFlags("--", SERVER_TLS + "/server"));
+            command.addAll(tlsFlags("--", SERVER_TLS, "server", spec.tls().clientCaSecret() != null));
         }
         return command;
     }
 
-    private static List<String> tlsFlags(String prefix, String files) {
+    private static List<String> tlsFlags(String prefix, String directory, String name, boolean bundle) {
+        String files = directory + "/" + name;
         return List.of(
                 prefix + "client-cert-auth=true",
-                prefix + "trusted-ca-file=" + files + "-ca.crt",
+                prefix + "trusted-ca-file=" + (bundle ? directory + "/" + CA_BUNDLE : files + "-ca.crt"),
                 prefix + "cert-file=" + files + ".crt",
                 prefix + "key-file=" + files + ".key");
     }

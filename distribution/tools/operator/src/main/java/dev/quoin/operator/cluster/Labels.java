@@ -27,6 +27,9 @@ public final class Labels {
     /** A digest of the pod policy and TLS settings that a member was created with. */
     static final String TEMPLATE = EtcdCluster.GROUP + "/template";
 
+    /** On a pod that does not mount the operator's TLS Secret: its name, to reach the member while the spec is invalid. */
+    static final String OPERATOR_SECRET = EtcdCluster.GROUP + "/operator-secret";
+
     /** On the first member's claim: the UID of the cluster that it bootstraps. */
     static final String SEED = EtcdCluster.GROUP + "/seed";
 

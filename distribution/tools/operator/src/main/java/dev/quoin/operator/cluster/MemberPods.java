@@ -255,6 +255,10 @@ public final class MemberPods {
     private Pod pod(String name, Build build, List<String> bootstrap, boolean claim) {
         Map<String, String> annotations = new HashMap<>(Objects.requireNonNullElse(policy.annotations(), Map.of()));
         annotations.putAll(build.annotations());
+        if (spec.tls().omitOperatorSecret()) {
+            annotations.put(
+                    Labels.OPERATOR_SECRET, Objects.requireNonNull(spec.tls().operatorSecret()));
+        }
         SecurityContexts security = new SecurityContexts(policy, build.securityDefaults());
         MemberVolumes volumes = new MemberVolumes(spec, claim ? name : null, security.readOnlyRoot());
         List<String> identity = new ArrayList<>(List.of(

@@ -4,11 +4,13 @@ import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.runtime.TlsKeys;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ProjectedVolumeSourceBuilder;
 import io.fabric8.kubernetes.api.model.SecretProjection;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,9 +34,17 @@ final class MemberVolumes {
                         : data.withNewEmptyDir().endEmptyDir())
                 .build());
         mounts.add(mount(MemberPods.DATA_VOLUME, MemberPods.DATA_MOUNT));
-        addSecret(PEER, spec.tls().peerSecret(), TlsKeys.PEER, EtcdContainer.PEER_TLS);
-        addSecret(SERVER, spec.tls().serverSecret(), TlsKeys.SERVER, EtcdContainer.SERVER_TLS);
-        addSecret(CLIENT, spec.tls().operatorSecret(), TlsKeys.CLIENT, OPERATOR_TLS);
+        addSecret(PEER, spec.tls().peerSecret(), spec.tls().peerCaSecret(), TlsKeys.PEER, EtcdContainer.PEER_TLS);
+        addSecret(
+                SERVER,
+                spec.tls().serverSecret(),
+                spec.tls().clientCaSecret(),
+                TlsKeys.SERVER,
+                EtcdContainer.SERVER_TLS);
+        // No member reads it, but scripts for coreos's operator run etcdctl with it.
+        if (!spec.tls().omitOperatorSecret()) {
+            addSecret(CLIENT, spec.tls().operatorSecret(), spec.tls().clientCaSecret(), TlsKeys.CLIENT, OPERATOR_TLS);
+        }
         volumes.addAll(Objects.requireNonNullElse(spec.pod().volumes(), List.of()));
         mounts.addAll(Objects.requireNonNullElse(spec.pod().volumeMounts(), List.of()));
         if (readOnlyRoot
@@ -57,7 +67,30 @@ final class MemberVolumes {
 
     /** The Secrets that a pod was created with, also by an earlier operator. */
     static ClusterSpec.Tls secretsOf(Pod pod) {
-        return new ClusterSpec.Tls(secretOf(pod, PEER), secretOf(pod, SERVER), secretOf(pod, CLIENT));
+        String omitted = Labels.annotation(pod, Labels.OPERATOR_SECRET);
+        return new ClusterSpec.Tls(
+                secretOf(pod, PEER),
+                secretOf(pod, SERVER),
+                omitted.isEmpty() ? secretOf(pod, CLIENT) : omitted,
+                caSecretOf(pod, PEER),
+                caSecretOf(pod, SERVER),
+                !omitted.isEmpty());
+    }
+
+    private static @Nullable String caSecretOf(Pod pod, String name) {
+        return pod.getSpec().getVolumes().stream()
+                .filter(volume -> name.equals(volume.getName()) && volume.getProjected() != null)
+                .flatMap(volume -> volume.getProjected().getSources().stream())
+                .map(VolumeProjection::getSecret)
+                .filter(secret -> secret != null && secret.getItems().equals(bundleItems()))
+                .map(SecretProjection::getName)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Only this key of a CA Secret is mounted, since it may also hold the authority's private key. */
+    private static List<KeyToPath> bundleItems() {
+        return List.of(new KeyToPath(TlsKeys.CA, null, EtcdContainer.CA_BUNDLE));
     }
 
     private static @Nullable String secretOf(Pod pod, String name) {
@@ -74,22 +107,28 @@ final class MemberVolumes {
      * Projects the Secret twice, so that the files have the same names with either set of keys. The kubelet skips the missing
      * keys of the optional source, and lets the later source win.
      */
-    private void addSecret(String volume, @Nullable String secret, TlsKeys keys, String path) {
+    private void addSecret(
+            String volume, @Nullable String secret, @Nullable String caSecret, TlsKeys keys, String path) {
         if (secret == null) {
             return;
         }
         List<KeyToPath> renamed = new ArrayList<>();
         keys.standardKeys().forEach((file, key) -> renamed.add(new KeyToPath(key, null, file)));
-        volumes.add(new VolumeBuilder()
-                .withName(volume)
-                .withNewProjected()
+        ProjectedVolumeSourceBuilder files = new ProjectedVolumeSourceBuilder()
                 .addNewSource()
                 .withSecret(new SecretProjection(renamed, secret, true))
                 .endSource()
                 .addNewSource()
                 .withSecret(new SecretProjection(List.of(), secret, false))
-                .endSource()
-                .endProjected()
+                .endSource();
+        if (caSecret != null) {
+            files.addNewSource()
+                    .withSecret(new SecretProjection(bundleItems(), caSecret, false))
+                    .endSource();
+        }
+        volumes.add(new VolumeBuilder()
+                .withName(volume)
+                .withProjected(files.build())
                 .build());
         mounts.add(mount(volume, path));
     }

@@ -1,5 +1,6 @@
 package dev.quoin.operator.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import java.util.List;
@@ -30,11 +31,28 @@ public record ClusterSpec(
         @Nullable String authSecret,
         List<EnvVar> deployVariables) {
 
-    /** Names of the Secrets for static TLS; null where a connection is not encrypted. */
+    /**
+     * Names of the Secrets for static TLS; null where a connection is not encrypted. Its JSON is part of the digest of a member's
+     * template, so a field that earlier releases lack is left out while it is not used.
+     *
+     * @param peerCaSecret replaces the authorities in the peer Secret
+     * @param clientCaSecret replaces those in the server's and the operator's Secret
+     * @param omitOperatorSecret whether the members' pods do without the operator's Secret
+     */
     public record Tls(
             @Nullable String peerSecret,
             @Nullable String serverSecret,
-            @Nullable String operatorSecret) {
+            @Nullable String operatorSecret,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String peerCaSecret,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String clientCaSecret,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean omitOperatorSecret) {
+        public static final Tls NONE = new Tls(null, null, null, null, null, false);
+
         public boolean peer() {
             return peerSecret != null;
         }

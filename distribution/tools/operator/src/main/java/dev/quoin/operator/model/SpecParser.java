@@ -72,7 +72,11 @@ final class SpecParser {
     record TlsPolicy(@JsonProperty("static") @Nullable StaticTls secrets) {}
 
     record StaticTls(
-            @Nullable MemberSecrets member, @Nullable String operatorSecret) {}
+            @Nullable MemberSecrets member,
+            @Nullable String operatorSecret,
+            @Nullable String peerCASecret,
+            @Nullable String clientCASecret,
+            @Nullable Boolean mountOperatorSecret) {}
 
     record MemberSecrets(
             @Nullable String peerSecret, @Nullable String serverSecret) {}
@@ -184,7 +188,7 @@ final class SpecParser {
 
     private static ClusterSpec.Tls tls(@Nullable StaticTls given) throws InvalidSpecException {
         if (given == null) {
-            return new ClusterSpec.Tls(null, null, null);
+            return ClusterSpec.Tls.NONE;
         }
         MemberSecrets member = given.member() == null ? new MemberSecrets(null, null) : given.member();
         String peer = secret("spec.TLS.static.member.peerSecret", member.peerSecret());
@@ -196,7 +200,16 @@ final class SpecParser {
         if (server == null && operator != null) {
             throw new InvalidSpecException("spec.TLS.static.member.serverSecret", "is required with operatorSecret");
         }
-        return new ClusterSpec.Tls(peer, server, operator);
+        String peerCa = secret("spec.TLS.static.peerCASecret", given.peerCASecret());
+        String clientCa = secret("spec.TLS.static.clientCASecret", given.clientCASecret());
+        if (peer == null && peerCa != null) {
+            throw new InvalidSpecException("spec.TLS.static.member.peerSecret", "is required with peerCASecret");
+        }
+        if (server == null && clientCa != null) {
+            throw new InvalidSpecException("spec.TLS.static.member.serverSecret", "is required with clientCASecret");
+        }
+        boolean omitted = operator != null && Objects.equals(given.mountOperatorSecret(), false);
+        return new ClusterSpec.Tls(peer, server, operator, peerCa, clientCa, omitted);
     }
 
     private static @Nullable String secret(String field, @Nullable String name) throws InvalidSpecException {

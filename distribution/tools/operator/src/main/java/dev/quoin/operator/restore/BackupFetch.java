@@ -2,6 +2,7 @@ package dev.quoin.operator.restore;
 
 import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.replay.Target;
+import dev.quoin.archiver.replay.VersionsHint;
 import dev.quoin.archiver.store.ArchiveFolder;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
@@ -42,7 +43,12 @@ record BackupFetch(Stores stores, ArchiveKeys keys, WorkDirectory work) {
         Transfer transfer = new Transfer(TIMEOUT, progress);
         Path file = work.newFile();
         boolean verified = false;
-        try (ArchiveStore store = stores.open(location, namespace)) {
+        try (ArchiveStore current = stores.open(location, namespace)) {
+            ArchiveStore store = current;
+            if (spec.asOf() != null) {
+                transfer.begin("listing the bucket's versions");
+                store = current.asOf(location.key() + (point == null ? "" : "/"), spec.asOf());
+            }
             ArchiveExport.Entry last = null;
             if (point == null) {
                 transfer.begin("downloading the backup");
@@ -63,6 +69,10 @@ record BackupFetch(Stores stores, ArchiveKeys keys, WorkDirectory work) {
             return last == null
                     ? new Fetched(snapshot, null, null)
                     : new Fetched(snapshot, last.index(), last.timeline());
+        } catch (IOException e) {
+            throw location.type() == Location.Type.VOLUME
+                    ? e
+                    : new VersionsHint("spec.asOf", spec.asOf() != null).addTo(e);
         } catch (KubernetesClientException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -85,7 +95,7 @@ record BackupFetch(Stores stores, ArchiveKeys keys, WorkDirectory work) {
             List<String> series = new BackupSeries(location.key()).newestFirst(store);
             String hint =
                     series.isEmpty() ? "" : "; the newest periodic backup there is " + location.path(series.get(0));
-            throw new IOException(location.type().field() + ".path: " + e.getMessage() + hint, e);
+            throw new FileNotFoundException(location.type().field() + ".path: " + e.getMessage() + hint);
         }
     }
 }

@@ -62,7 +62,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
         results.add(0, "result", "succeeded");
         results.add(0, "result", "failed");
         this.services = new RestoreRun.Services(
-                kubernetes, new Events(kubernetes, scope.podName()), results, backups, server, operator);
+                kubernetes, new Events(kubernetes, scope.podName()), results, backups, server, operator, clock);
         this.scope = scope;
         this.clock = clock;
     }
@@ -93,6 +93,10 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
             }
         }
         services.server().withdraw(known.getMetadata().getUid());
+        if (restore != null && finished(restore)) {
+            // A status that an earlier operator has written has no conditions yet.
+            Statuses.write(services.kubernetes(), restore, restore.getStatus().withConditions(clock.instant()));
+        }
         return Optional.empty();
     }
 

@@ -22,6 +22,7 @@ import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,7 +59,8 @@ final class RestoreRun {
             Metrics.Family results,
             BackupFetch backups,
             BackupServer server,
-            OperatorPod operator) {}
+            OperatorPod operator,
+            InstantSource clock) {}
 
     RestoreRun(Services services, EtcdRestore restore) {
         this.services = services;
@@ -326,8 +328,7 @@ final class RestoreRun {
         String phase = failure == null ? RestoreStatus.SUCCEEDED : RestoreStatus.FAILED;
         List<String> warnings = plan == null ? null : plan.warnings();
         String message = failure == null && warnings != null ? "warning: " + String.join("; ", warnings) : null;
-        Statuses.write(
-                kubernetes, restore, new RestoreStatus(phase, failure == null, failure, message, generation(), plan));
+        write(phase, failure, message);
         services.results().add(1, "result", failure == null ? "succeeded" : "failed");
         if (failure == null) {
             long revision = Objects.requireNonNull(plan).newRevision();
@@ -339,7 +340,20 @@ final class RestoreRun {
 
     private void write(String phase, @Nullable String message) {
         String text = message == null ? null : message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX));
-        Statuses.write(kubernetes, restore, new RestoreStatus(phase, false, null, text, generation(), plan));
+        write(phase, null, text);
+    }
+
+    private void write(String phase, @Nullable String failure, @Nullable String message) {
+        RestoreStatus shown = restore.getStatus();
+        RestoreStatus next = new RestoreStatus(
+                phase,
+                phase.equals(RestoreStatus.SUCCEEDED),
+                failure,
+                message,
+                generation(),
+                plan,
+                shown == null ? null : shown.conditions());
+        Statuses.write(kubernetes, restore, next.withConditions(services.clock().instant()));
     }
 
     private Long generation() {

@@ -5,6 +5,7 @@ import dev.quoin.archiver.replay.Target;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.SpecFields;
 import dev.quoin.operator.storage.Location;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Objects;
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param encryptionSecret empty for a backup in the clear
  * @param point the point of a continuous backup; null for a snapshot file
+ * @param asOf the time whose versions of the bucket are read; null for the current ones
  */
 record RestoreSpec(
         String cluster,
         Location location,
         String encryptionSecret,
         long revisionBump,
-        @Nullable Target point) {
+        @Nullable Target point,
+        @Nullable Instant asOf) {
     private static final long DEFAULT_BUMP = 1_000_000_000;
     private static final long BUMP_MAX = 1_000_000_000_000L;
 
@@ -38,7 +41,29 @@ record RestoreSpec(
                 Location.parse(spec, "backupStorageType"),
                 spec.name("encryptionSecret"),
                 bump == 0 ? DEFAULT_BUMP : bump,
-                point == null ? null : point.in(timeline));
+                point == null ? null : point.in(timeline),
+                asOf(spec, point));
+    }
+
+    private static @Nullable Instant asOf(SpecFields spec, @Nullable Target point) throws InvalidSpecException {
+        if (spec.text("asOf").isEmpty()) {
+            return null;
+        }
+        try {
+            Instant time = OffsetDateTime.parse(spec.text("asOf")).toInstant();
+            if (point != null
+                    && point.kind() == Target.Kind.TIME
+                    && Instant.ofEpochMilli(point.value()).isAfter(time)) {
+                throw spec.invalid("time", "is after asOf; use latest, or an earlier time");
+            }
+            if (Location.parse(spec, "backupStorageType").type() == Location.Type.VOLUME) {
+                throw spec.invalid(
+                        "asOf", "needs a versioned bucket; to choose a point of a continuous backup, use time");
+            }
+            return time;
+        } catch (DateTimeParseException e) {
+            throw spec.invalid("asOf", "must be a time such as 2026-03-01T14:01:59Z");
+        }
     }
 
     private static @Nullable Target point(SpecFields spec) throws InvalidSpecException {
@@ -70,7 +95,8 @@ record RestoreSpec(
                 location,
                 encryptionSecret,
                 revisionBump,
-                index == null ? null : new Target(Target.Kind.INDEX, index, timeline));
+                index == null ? null : new Target(Target.Kind.INDEX, index, timeline),
+                asOf);
     }
 
     static String cluster(@Nullable JsonNode json) throws InvalidSpecException {

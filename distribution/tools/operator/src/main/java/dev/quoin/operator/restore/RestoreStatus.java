@@ -2,6 +2,9 @@ package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.quoin.operator.runtime.Conditions;
+import io.fabric8.kubernetes.api.model.Condition;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,8 @@ public record RestoreStatus(
         @Nullable String reason,
         @Nullable String message,
         @Nullable Long observedGeneration,
-        @Nullable Plan plan) {
+        @Nullable Plan plan,
+        @Nullable List<Condition> conditions) {
 
     static final String PENDING = "Pending";
     static final String VERIFYING = "Verifying";
@@ -53,6 +57,18 @@ public record RestoreStatus(
             @Nullable Long backupIndex,
             @Nullable Integer backupTimeline,
             @Nullable List<String> warnings) {}
+
+    /** Brings the conditions up to date with the other fields. */
+    RestoreStatus withConditions(Instant now) {
+        return new RestoreStatus(
+                phase,
+                succeeded,
+                reason,
+                message,
+                observedGeneration,
+                plan,
+                new Conditions(conditions, observedGeneration, now).of(succeeded, reason, phase, message));
+    }
 
     /** A failed restore runs again only after an edit: days later it would replace a healthy cluster. */
     boolean finished(long generation) {

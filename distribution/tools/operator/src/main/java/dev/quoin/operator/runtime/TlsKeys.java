@@ -16,6 +16,9 @@ public enum TlsKeys {
     SERVER("server"),
     CLIENT("etcd-client");
 
+    /** The key of a Secret that holds only authorities. */
+    public static final String CA = "ca.crt";
+
     private final String prefix;
 
     TlsKeys(String prefix) {
@@ -24,8 +27,17 @@ public enum TlsKeys {
 
     /** The keys of {@code kubernetes.io/tls}, by the file name for which each stands. */
     public Map<String, String> standardKeys() {
-        return new TreeMap<>(
-                Map.of(prefix + "-ca.crt", "ca.crt", prefix + ".crt", "tls.crt", prefix + ".key", "tls.key"));
+        return new TreeMap<>(Map.of(prefix + "-ca.crt", CA, prefix + ".crt", "tls.crt", prefix + ".key", "tls.key"));
+    }
+
+    /** Returns a copy of the Secret that trusts the authorities of another one in place of its own. */
+    public Secret trusting(Secret secret, Secret authorities) throws IOException {
+        String bundle =
+                authorities.getData() == null ? "" : authorities.getData().getOrDefault(CA, "");
+        if (bundle.isEmpty()) {
+            throw new IOException("Secret " + authorities.getMetadata().getName() + " has no key " + CA);
+        }
+        return secret.edit().addToData(prefix + "-ca.crt", bundle).build();
     }
 
     /** Returns the contents of the three files by name. */

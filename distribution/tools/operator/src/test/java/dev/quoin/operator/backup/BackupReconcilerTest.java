@@ -128,6 +128,8 @@ final class BackupReconcilerTest {
         create("b", HOURLY);
 
         assertThat(reconcile("b")).contains(Duration.ofHours(1));
+        assertThat(status("b").path("conditions").findValuesAsText("status")).containsExactly("True", "False");
+        assertThat(metrics.text()).containsPattern("_deadline_timestamp_seconds.* " + (now.getEpochSecond() + 7200));
         assertThat(S3.objects).containsKeys(OLD, "etcd/db_v3_2030-01-02-03:04:05");
         now = now.plus(Duration.ofMinutes(45));
         assertThat(reconcile("b")).contains(Duration.ofMinutes(15));
@@ -339,6 +341,7 @@ final class BackupReconcilerTest {
             backupPolicy: {backupIntervalInSecond: 1.5}  | spec.backupPolicy.backupIntervalInSecond: must be
             encryptionSecret: key                        | spec.encryptionSecret: needs backupPolicy.continuous
             backupPolicy: {acceptCluster: x}             | spec.backupPolicy.acceptCluster: must be
+            clientCASecret: store                        | spec.clientTLSSecret: is required with clientCASecret
             clientTLSSecret: store                       | spec.clientTLSSecret: Secret store has no key
             """)
     void invalidSpecGetsAReasonAndOneEvent(String spec, String reason) {

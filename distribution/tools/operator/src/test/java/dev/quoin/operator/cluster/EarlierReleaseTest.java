@@ -45,6 +45,7 @@ final class EarlierReleaseTest extends ClusterFixture {
     @CsvSource(delimiter = '|', textBlock = """
             d5406f97-7c01-3592-9e51-4b8276fffa68 | size: 1
             5c72ff30-621f-3e04-a7f8-196ce17c140b | size: 1, TLS: {static: {member: {peerSecret: p, serverSecret: s}, operatorSecret: o}}
+            5c72ff30-621f-3e04-a7f8-196ce17c140b | size: 1, TLS: {static: {member: {peerSecret: p, serverSecret: s}, operatorSecret: o, mountOperatorSecret: true}}
             a07013f2-ebf0-3d4d-8fca-7869cb122fe0 | size: 1, pod: {labels: {a: b}, DNSTimeoutInSecond: 5, etcdEnv: [{name: A, value: b}]}
             5ec71626-2f97-3252-90d1-3fe81fc30826 | size: 1, pod: {resources: {limits: {memory: 1Gi}}, antiAffinity: true, busyboxImage: b}
             """)

@@ -2,6 +2,7 @@ package dev.quoin.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.ClusterStatus;
 import dev.quoin.operator.plan.Findings.Alarm;
 import dev.quoin.operator.plan.MemberChecks;
@@ -94,5 +95,31 @@ final class ObservedStatusTest extends ClusterFixture {
         assertThat(cluster.status().reason()).contains("the operator's own service account");
         assertThat(cluster.names(Pod.class)).containsExactly("operator");
         running(SPEC + "size: 1, pod: {serviceAccountName: members}");
+    }
+
+    @Test
+    void reachesMembersThatHaveSeparateAuthoritiesAndNoKeyOfTheOperatorUnderAWrongSpec() {
+        create(Secret.class, "leaf", "data: {tls.crt: AA==, tls.key: AA==}");
+        create(Secret.class, "operator", "data: {tls.crt: AA==, tls.key: AA==}");
+        String spec = SPEC
+                + "size: 1, TLS: {static: {member: {peerSecret: leaf, serverSecret: leaf}, operatorSecret: operator,"
+                + " mountOperatorSecret: false, peerCASecret: tls, clientCASecret: ";
+        cluster.apply(spec + "leaf}}");
+        cluster.settle();
+        assertThat(cluster.status().reason()).contains("clientCASecret: Secret leaf has no key ca.crt");
+
+        Pod pod = cluster.pod(running(spec + "tls}}").get(0));
+        assertThat(pod.getSpec().getVolumes().toString()).doesNotContain("operator");
+        assertThat(pod.getSpec().getContainers().get(0).getCommand())
+                .filteredOn(it -> it.endsWith("/ca-bundle.crt"))
+                .hasSize(2);
+        assertThat(MemberVolumes.secretsOf(pod))
+                .isEqualTo(new ClusterSpec.Tls("leaf", "leaf", "operator", "tls", "tls", true));
+        assertThat(cluster.metrics.text()).containsPattern("desired_members\\{.*} 1");
+
+        cluster.apply(SPEC + "size: 0");
+        cluster.etcd.alarms.add(new Alarm(1, "NOSPACE"));
+        cluster.settle();
+        assertThat(cluster.status().alarms()).hasSize(1);
     }
 }

@@ -123,6 +123,8 @@ final class ClusterSpecTest {
             spec.startupTimeoutInSecond         | startupTimeoutInSecond: 0
             spec.TLS.static.operatorSecret      | TLS: {static: {member: {serverSecret: s}}}
             spec.TLS.static.member.serverSecret | TLS: {static: {operatorSecret: s}}
+            spec.TLS.static.member.serverSecret | TLS: {static: {clientCASecret: s}}
+            spec.TLS.static.member.peerSecret   | TLS: {static: {peerCASecret: s}}
             spec.TLS.static.member.peerSecret   | TLS: {static: {member: {peerSecret: ../x}}}
             spec.pod.labels                     | pod: {labels: {app: x}}
             spec.pod.labels                     | pod: {labels: {etcd_node: x}}

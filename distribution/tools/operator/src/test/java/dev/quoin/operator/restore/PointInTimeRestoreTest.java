@@ -14,6 +14,7 @@ import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.client.Keys;
+import dev.quoin.itests.support.http.MockS3;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
 import dev.quoin.rpc.archive.LogBatch;
@@ -27,6 +28,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +99,40 @@ final class PointInTimeRestoreTest extends RestoreFixture {
         assertThat(directory.resolve(seed("r") + "/data/member/db"))
                 .content(ISO_8859_1)
                 .contains("timeline" + timeline + "/4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"archive, latest, 5", "db, '', 2"})
+    void readsOverwrittenFilesFromTheBucketsVersionsAlsoAfterARestart(String path, String time, long revision)
+            throws IOException {
+        try (MockS3 bucket = new MockS3()) {
+            bucket.versionClock = () -> Instant.EPOCH;
+            bucket.store("db", snapshot);
+            for (String name : folder.toFile().list()) {
+                bucket.store("archive/" + name, Files.readAllBytes(folder.resolve(name)));
+            }
+            bucket.versionClock = () -> now;
+            bucket.objects.keySet().forEach(key -> bucket.store(key, new byte[100]));
+            API.secret("store", bucket.secret());
+            API.apply(
+                    "EtcdRestore", "r", "spec: {" + bucket.spec("backupStorageType", path) + ", time: '" + time + "'}");
+            reconcile("r");
+            assertFailedWithoutChange("r", "set spec.asOf");
+
+            API.apply("EtcdRestore", "r", "spec: {asOf: '2020-01-01T00:00:00Z'}");
+            reconcile("r");
+            restartOperator();
+            runToEnd("r");
+            assertThat(status("r").path("phase").asText()).isEqualTo("Succeeded");
+            assertThat(status("r").at("/plan/backupRevision").asLong()).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void aRestoreThatAnEarlierOperatorHasFinishedOnlyGetsItsConditions() throws IOException {
+        API.apply("EtcdRestore", "r", "status: {reason: refused}");
+        assertThat(reconcile("r")).isEmpty();
+        assertFailedWithoutChange("r", "refused");
     }
 
     @Test
@@ -202,6 +238,9 @@ final class PointInTimeRestoreTest extends RestoreFixture {
                 "revision: 0 | set spec.revision or spec.time",
                 "timeline: 1 | spec.timeline: needs revision or time",
                 "time: latest, timeline: 2 | spec.timeline can be 1",
+                "asOf: noon | spec.asOf: must be a time",
+                "asOf: \"2020-01-01T00:00:00Z\" | spec.asOf: needs a versioned bucket",
+                "asOf: \"2020-01-01T00:00:00Z\", time: \"2021-01-01T00:00:00Z\" | spec.time: is after asOf",
                 "time: noon | spec.time",
                 "time: latest, revision: 3 | cannot be given together"
             })

@@ -109,6 +109,7 @@ abstract class RestoreFixture {
         assertThat(status(name).path("succeeded").asBoolean())
                 .as(status(name).toString())
                 .isTrue();
+        assertThat(status(name).path("conditions").findValuesAsText("status")).containsExactly("True", "False");
         assertThat(API.names("pods")).containsExactly(seed(name), "operator");
         assertThat(directory.resolve(seed(name) + "/data/member/db")).hasBinaryContent(snapshot);
         assertThat(directory.resolve(seed(name) + "/restore.db")).doesNotExist();
@@ -124,6 +125,7 @@ abstract class RestoreFixture {
 
     static void assertFailedWithoutChange(String name, String reason) {
         assertThat(status(name).path("reason").asText()).contains(reason);
+        assertThat(status(name).path("conditions").findValuesAsText("status")).containsExactly("False", "True");
         assertThat(API.names("pods")).containsAll(OLD);
         assertThat(annotation(EtcdCluster.RESTORE_ANNOTATION)).isEmpty();
     }
