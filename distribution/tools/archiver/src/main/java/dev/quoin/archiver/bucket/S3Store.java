@@ -5,7 +5,6 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_PARTIAL;
 import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Strings;
 import com.google.common.io.ByteStreams;
@@ -16,7 +15,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.URLDecoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -296,7 +294,7 @@ public final class S3Store implements ObjectApi {
         page.versions().forEach(it -> versions.add(new Version(it.key(), it.versionId(), it.lastModified(), null)));
         page.deleteMarkers()
                 .forEach(it -> versions.add(
-                        new Version(markerKey(page, it.key()), it.versionId(), it.lastModified(), it.lastModified())));
+                        new Version(it.key(), it.versionId(), it.lastModified(), it.lastModified())));
         versions.sort(Comparator.comparing(Version::key));
         return new Page<>(
                 versions,
@@ -304,11 +302,6 @@ public final class S3Store implements ObjectApi {
                         ? Strings.nullToEmpty(page.nextVersionIdMarker()) + "\n"
                                 + Strings.nullToEmpty(page.nextKeyMarker())
                         : "");
-    }
-
-    /** The SDK decodes the keys of versions, but not those of delete markers. */
-    private static String markerKey(ListObjectVersionsResponse page, String key) {
-        return page.encodingType() == EncodingType.URL ? URLDecoder.decode(key, UTF_8) : key;
     }
 
     @Override
