@@ -293,8 +293,8 @@ public final class S3Store implements ObjectApi {
         List<Version> versions = new ArrayList<>();
         page.versions().forEach(it -> versions.add(new Version(it.key(), it.versionId(), it.lastModified(), null)));
         page.deleteMarkers()
-                .forEach(it -> versions.add(
-                        new Version(it.key(), it.versionId(), it.lastModified(), it.lastModified())));
+                .forEach(it ->
+                        versions.add(new Version(it.key(), it.versionId(), it.lastModified(), it.lastModified())));
         versions.sort(Comparator.comparing(Version::key));
         return new Page<>(
                 versions,
