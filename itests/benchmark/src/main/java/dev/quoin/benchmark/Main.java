@@ -22,7 +22,7 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            String cpus = Set.of("--production", "--store", "--objects").contains(group)
+            String cpus = Set.of("--production", "--store", "--objects", "--ordinary").contains(group)
                     ? Options.BOTH_CPUS
                     : options.serverCpus;
             Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
@@ -33,6 +33,7 @@ public final class Main {
                 case "--large" -> new LargeRows(pair).largeValues();
                 case "--store" -> StoreRows.run(pair);
                 case "--objects" -> ObjectRows.run(pair);
+                case "--ordinary" -> new OrdinaryRows(pair).run();
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--growth" -> new GrowthRows(pair).run();
                 case "--swaps" -> new SwapRows(pair).run();

@@ -33,6 +33,7 @@ final class Options {
     final List<Path> bundles = new ArrayList<>();
     boolean smoke;
     int leaderKills = 40;
+    int updateRate = 5;
     private Pattern only = Pattern.compile("");
 
     static Options parse(String[] args) {
@@ -49,6 +50,7 @@ final class Options {
                         "--large",
                         "--store",
                         "--objects",
+                        "--ordinary",
                         "--limits",
                         "--growth",
                         "--swaps",
@@ -71,6 +73,7 @@ final class Options {
                 case "--shared" -> options.serverCpus = BOTH_CPUS;
                 case "--only" -> options.only = Pattern.compile(value);
                 case "--leader-kills" -> options.leaderKills = Integer.parseInt(value);
+                case "--update-rate" -> options.updateRate = Integer.parseInt(value);
                 case "--smoke" -> {
                     options.etcd = DEBIAN_ETCD;
                     options.rounds = 1;
@@ -121,6 +124,8 @@ final class Options {
               --store           1.2 GB of objects like those of Kubernetes, once, on both processors: lists and maintenance beside 300
                                 watched updates a second, restarts, a new member and a restore
               --objects         three new members with mutual TLS: after 100,000 small puts, values of 4 kB and of 100 kB
+              --ordinary        three members of each at the same time, for an hour: memory and CPU time under a few updates a
+                                second ("paced"), the same load beside busy loops ("overloaded"), and lone puts ("mutual TLS")
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --growth          the CPU time of five jobs at one size and at ten times that size
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
@@ -147,6 +152,7 @@ final class Options {
               --server-cpus=L   processors of the servers (0); DRIVER_CPUS sets the driver's (1)
               --shared          servers and driver share processors 0 and 1
               --leader-kills=N  how often --cluster kills the leader (40)
+              --update-rate=N   the updates a second of --ordinary (5)
               --smoke           a few requests from a few clients, beside /usr/bin/etcd; the figures mean nothing
 
             QUOIN_HOME is the distribution, and QUOIN_JAVA its JVM.""";

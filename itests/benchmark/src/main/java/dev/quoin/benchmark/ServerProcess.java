@@ -165,8 +165,17 @@ final class ServerProcess implements AutoCloseable {
 
     /** How many threads it has now. */
     long threads() throws IOException {
-        try (Stream<Path> tasks = Files.list(proc("task"))) {
-            return tasks.count();
+        return count("task");
+    }
+
+    /** Returns the number of its file descriptors, including sockets. */
+    long openFiles() throws IOException {
+        return count("fd");
+    }
+
+    private long count(String directory) throws IOException {
+        try (Stream<Path> entries = Files.list(proc(directory))) {
+            return entries.count();
         }
     }
 

@@ -1,0 +1,169 @@
+package dev.quoin.benchmark;
+
+import dev.quoin.itests.support.Await;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToLongFunction;
+
+/** What a cluster costs far from saturation. The two clusters run at the same time, so that both meet the same machine. */
+final class OrdinaryRows {
+    private static final int UPDATES = 15_000;
+    private static final int PARTS = 3;
+
+    /** Three minutes at the default rate. */
+    private static final int UPDATES_RETAINED = 900;
+
+    private static final int BUSY_LOOPS = 16;
+    private static final int BUSY_MILLIS = 120_000;
+    private static final int IDLE_MILLIS = 30_000;
+
+    /** By then the leases of the last clients have expired. */
+    private static final int SETTLE_MILLIS = 20_000;
+
+    private final Pair pair;
+    private final Options options;
+
+    OrdinaryRows(Pair pair) {
+        this.pair = pair;
+        this.options = pair.options();
+    }
+
+    @FunctionalInterface
+    private interface Rows {
+        void print(List<ClusterProcesses> clusters) throws IOException, InterruptedException;
+    }
+
+    void run() throws IOException, InterruptedException {
+        onNewClusters("paced", false, this::paced);
+        onNewClusters("overloaded", false, this::overloaded);
+        onNewClusters("mutual TLS", true, this::lonePuts);
+    }
+
+    private void onNewClusters(String name, boolean tls, Rows rows) throws IOException, InterruptedException {
+        if (options.wants(name)) {
+            try (ClusterProcesses etcd = start(pair.etcd(), tls);
+                    ClusterProcesses quoin = start(pair.quoin(), tls)) {
+                rows.print(List.of(etcd, quoin));
+            }
+        }
+    }
+
+    private ClusterProcesses start(Subject subject, boolean tls) throws IOException {
+        int retentionSeconds = Math.max(1, UPDATES_RETAINED / options.updateRate);
+        Subject compacting =
+                subject.with("--auto-compaction-retention=" + retentionSeconds + "s").with("--snapshot-count=10000");
+        return ClusterProcesses.start(tls ? subject : compacting, Options.BOTH_CPUS, tls);
+    }
+
+    private OrdinaryLoad load(ClusterProcesses cluster) {
+        return OrdinaryLoad.start(
+                cluster.members().stream().map(ServerProcess::port).toList(),
+                Duration.ofSeconds(1).dividedBy(options.updateRate));
+    }
+
+    private void paced(List<ClusterProcesses> clusters) throws IOException {
+        try (OrdinaryLoad etcd = load(clusters.get(0));
+                OrdinaryLoad quoin = load(clusters.get(1))) {
+            for (int part = 1; part <= PARTS; part++) {
+                long updates = options.scaled(UPDATES) * part / PARTS;
+                String name = String.format(Locale.ROOT, "paced, %,d updates: ", updates);
+                cpuRow(
+                        name + "CPU ms a second",
+                        clusters,
+                        () -> Await.until(
+                                ServerProcess.STEP_LIMIT.plusSeconds(updates / options.updateRate),
+                                () -> updates + " updates",
+                                () -> Math.min(etcd.updates(), quoin.updates()) >= updates));
+                row(name + "anonymous MiB", means(clusters, member -> member.mebibytes("RssAnon")));
+                row(name + "open files", means(clusters, ServerProcess::openFiles));
+            }
+            outcomes("paced", List.of(etcd, quoin));
+        }
+        Await.millis(options.unscaled(SETTLE_MILLIS, 0));
+        idle("paced", clusters);
+    }
+
+    private void overloaded(List<ClusterProcesses> clusters) throws IOException {
+        List<Process> loops = new ArrayList<>();
+        try (OrdinaryLoad etcd = load(clusters.get(0));
+                OrdinaryLoad quoin = load(clusters.get(1))) {
+            // A loop also ends when this process is killed.
+            List<String> loop = List.of("sh", "-c", "while kill -0 $PPID; do :; done");
+            for (int i = 0; i < options.width(BUSY_LOOPS); i++) {
+                loops.add(new ProcessBuilder(Subject.taskset(Options.BOTH_CPUS, loop)).start());
+            }
+            Await.millis(options.scaled(BUSY_MILLIS));
+            outcomes("overloaded", List.of(etcd, quoin));
+        } finally {
+            loops.forEach(Process::destroyForcibly);
+        }
+    }
+
+    private void lonePuts(List<ClusterProcesses> clusters) throws IOException, InterruptedException {
+        Load.RequestSource small = new Requests(Requests.KEYS).puts();
+        for (ClusterProcesses cluster : clusters) {
+            try (Connections to = new Connections(cluster.members(), options.width(30))) {
+                cluster.run(new Load(to.channels(), options.width(300), small), options.scaled(30_000));
+            }
+        }
+        putRow("a lone put", clusters, small, options.scaled(1_500));
+        putRow("a put of 100 kB", clusters, new Requests(0, 1_000, 100_000).puts(), options.scaled(400));
+        idle("mutual TLS", clusters);
+    }
+
+    private void putRow(String name, List<ClusterProcesses> clusters, Load.RequestSource source, long puts)
+            throws IOException, InterruptedException {
+        double[][] millis = new double[clusters.size()][options.rounds];
+        for (int round = 0; round < options.rounds; round++) {
+            for (int i = 0; i < clusters.size(); i++) {
+                ClusterProcesses cluster = clusters.get(i);
+                try (Connections to = new Connections(cluster.leader(), 1)) {
+                    cluster.run(new Load(to.channels(), 1, source), 1);
+                    double before = cluster.sum(ServerProcess::settledCpuSeconds);
+                    cluster.run(new Load(to.channels(), 1, source), puts);
+                    millis[i][round] = (cluster.sum(ServerProcess::settledCpuSeconds) - before) * 1e3 / puts;
+                }
+            }
+        }
+        Report.total("mutual TLS: CPU ms of all members for " + name, millis[0], millis[1]);
+    }
+
+    private void idle(String name, List<ClusterProcesses> clusters) throws IOException {
+        cpuRow(name + ", then idle: CPU ms a second", clusters, () -> Await.millis(options.unscaled(IDLE_MILLIS, 100)));
+    }
+
+    private static void cpuRow(String name, List<ClusterProcesses> clusters, Runnable wait) throws IOException {
+        double[] before = means(clusters, ServerProcess::cpuSeconds);
+        long begun = System.nanoTime();
+        wait.run();
+        double[] after = means(clusters, ServerProcess::cpuSeconds);
+        double seconds = (System.nanoTime() - begun) / 1e9;
+        row(name, (after[0] - before[0]) * 1e3 / seconds, (after[1] - before[1]) * 1e3 / seconds);
+    }
+
+    private static void outcomes(String name, List<OrdinaryLoad> loads) {
+        countRow(name + ": updates", loads, OrdinaryLoad::updates);
+        countRow(name + ": failed calls", loads, OrdinaryLoad::failures);
+        countRow(name + ": lost leases", loads, OrdinaryLoad::lostLeases);
+    }
+
+    private static void countRow(String name, List<OrdinaryLoad> loads, ToLongFunction<OrdinaryLoad> count) {
+        row(name, loads.stream().mapToLong(count).asDoubleStream().toArray());
+    }
+
+    /** Returns the mean of each cluster's members. */
+    private static double[] means(List<ClusterProcesses> clusters, ClusterProcesses.Gauge gauge) throws IOException {
+        double[] means = new double[clusters.size()];
+        for (int i = 0; i < means.length; i++) {
+            means[i] = clusters.get(i).sum(gauge) / ClusterProcesses.MEMBERS;
+        }
+        return means;
+    }
+
+    private static void row(String name, double... etcdAndQuoin) {
+        Report.total(name, new double[] {etcdAndQuoin[0]}, new double[] {etcdAndQuoin[1]});
+    }
+}
