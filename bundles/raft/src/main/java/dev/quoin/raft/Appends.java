@@ -9,6 +9,10 @@ final class Appends {
 
     private final Node node;
 
+    // The term and the index of the last acknowledgement of an append that matched.
+    private long acknowledgedTerm;
+    private long acknowledgedIndex;
+
     Appends(Node node) {
         this.node = node;
     }
@@ -25,8 +29,25 @@ final class Appends {
             reject(append);
             return;
         }
+        if (!onlyCommits(append)) {
+            acknowledgedTerm = node.term;
+            acknowledgedIndex = agreed;
+            node.send(node.message(MessageType.APP_RESP, append.from()).index(agreed));
+        }
         log.commitTo(Math.min(append.commit(), agreed));
-        node.send(node.message(MessageType.APP_RESP, append.from()).index(agreed));
+    }
+
+    /**
+     * Whether an append only commits all that this member has acknowledged to its leader, so that a response would repeat the
+     * last one. If that one was lost, the leader sends the append again after a heartbeat, as etcd's does. The repeated append
+     * commits nothing new, and is answered.
+     */
+    private boolean onlyCommits(Message append) {
+        return append.entries().isEmpty()
+                && acknowledgedTerm == node.term
+                && acknowledgedIndex == append.index()
+                && append.commit() >= append.index()
+                && node.log.committed() < append.index();
     }
 
     /**
