@@ -41,6 +41,7 @@ final class Compactor {
     private final StateStore store;
     private final KeyIndex index;
     private final Revisions revisions;
+    private final RevisionValues values;
     private final MvccOptions options;
     private final MvccMeters meters;
     private final Clock clock;
@@ -55,12 +56,14 @@ final class Compactor {
             StateStore store,
             KeyIndex index,
             Revisions revisions,
+            RevisionValues values,
             MvccOptions options,
             MvccMeters meters,
             Clock clock) {
         this.store = store;
         this.index = index;
         this.revisions = revisions;
+        this.values = values;
         this.options = options;
         this.meters = meters;
         this.clock = clock;
@@ -148,6 +151,7 @@ final class Compactor {
         meters.compactionTotalMillis.observe(millisSince(begun));
         meters.compacted(clock.wallMillis() / 1000);
         store.reclaim();
+        values.shrinkCaches();
         LOGGER.atInfo()
                 .addKeyValue("compact-revision", revision)
                 .addKeyValue("took", (clock.nanos() - begun) / 1_000_000 + "ms")

@@ -128,7 +128,7 @@ final class KeyValueStore implements MvccStore {
         WatchHub hub = new WatchHub(history, meterSource, clock::nanos);
         CompactionHashes hashes = new CompactionHashes();
         CompactionQueue compactions = new CompactionQueue(
-                new Compactor(store, index, revisions, options, meters, clock),
+                new Compactor(store, index, revisions, values, options, meters, clock),
                 options.hashCompactions() ? hash::hashCompaction : null,
                 hashes,
                 new Pins(revisions, clock),

@@ -127,6 +127,13 @@ final class RevisionValues {
         return txn == null ? Long.MAX_VALUE : txn.oldest;
     }
 
+    /** Shrinks each cache to the size of the store. A larger one is partly filled with compacted records. Any thread. */
+    void shrinkCaches() {
+        long bytes = store.sizeInUse();
+        recent.shrinkTo(bytes);
+        reread.shrinkTo(bytes);
+    }
+
     /** Returns the size of the cache of records that were read from the store. */
     long cacheBytes() {
         return reread.capacityBytes();

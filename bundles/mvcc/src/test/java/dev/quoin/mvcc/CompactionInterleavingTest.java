@@ -86,6 +86,7 @@ class CompactionInterleavingTest {
                     store,
                     mvcc.index,
                     new Revisions(),
+                    mvcc.values,
                     TestStores.options(false),
                     new MvccMeters(Meters.NONE),
                     TestStores.CLOCK);

@@ -1,5 +1,7 @@
 package dev.quoin.mvcc;
 
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.mvcc.values.ValueRing;
 import static dev.quoin.mvcc.TestStores.bytes;
 import static dev.quoin.mvcc.TestStores.compact;
 import static dev.quoin.mvcc.TestStores.put;
@@ -48,6 +50,25 @@ class CompactionTest {
             compact(store, mvcc, 4);
             assertThat(store.keys(Bucket.KEY)).containsExactly("4.0");
             assertThat(mvcc.index.size()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void shrinksTheCachesAndStillReadsWhatIsLive() throws Exception {
+        ValueRing recent = new ValueRing(1024, 16);
+        ValueRing reread = new ValueRing(1024, 16);
+        try (KeyValueStore mvcc =
+                KeyValueStore.open(store, TestStores.options(false), TestStores.CLOCK, Meters.NONE, recent, reread)) {
+            for (int i = 0; i < 400; i++) {
+                put(store, mvcc, i == 350 ? "live" : "a", "v".repeat(100));
+            }
+            for (int main = 2; main < 200; main++) {
+                assertThat(mvcc.values.read(main, 0)).isNotNull();
+            }
+            assertThat(recent.allocatedBytes() + reread.allocatedBytes()).isEqualTo(32 * 1024);
+            compact(store, mvcc, mvcc.revision());
+            assertThat(recent.allocatedBytes() + reread.allocatedBytes()).isLessThanOrEqualTo(4 * 1024);
+            assertThat(mvcc.values.read(352, 0).getKey()).isEqualTo(bytes("live"));
         }
     }
 

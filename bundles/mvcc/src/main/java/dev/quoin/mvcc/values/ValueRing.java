@@ -1,5 +1,9 @@
 package dev.quoin.mvcc.values;
 
+import java.util.Queue;
+import java.util.Objects;
+import java.util.ArrayDeque;
+import java.lang.ref.WeakReference;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -8,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records in a ring of direct buffers. Each slab is allocated when it is first needed, filled, and overwritten as a whole
- * when its turn comes again; no record is ever freed singly.
+ * when its turn comes again; no record is ever freed singly. {@link #shrinkTo} releases the oldest slabs earlier.
  *
  * <p>An address counts all bytes ever written, so that it is never used twice. {@link #floor} is the lowest address whose
  * bytes are still there: it is raised before a slab is overwritten, and a reader looks at it again after it has copied. A
@@ -36,6 +40,9 @@ public final class ValueRing {
     private final IntFunction<ByteBuffer> allocator;
     private final long[] slots;
 
+    /** Only the collector frees a direct buffer. Until then it is used again, so that the ring never exceeds its capacity. */
+    private final Queue<WeakReference<ByteBuffer>> released = new ArrayDeque<>();
+
     /** The address of the next record. It starts above 0, because 0 marks an empty slot in the table. */
     private long tail = Long.BYTES;
 
@@ -43,6 +50,9 @@ public final class ValueRing {
 
     /** Number of slabs that may be allocated. It is lowered when the process runs out of direct memory. */
     private int slabsUsable;
+
+    /** The number of slabs from the floor to the tail. Guarded by this. */
+    private int slabsHeld;
 
     private volatile long floor;
 
@@ -94,7 +104,6 @@ public final class ValueRing {
             if (slab == null) {
                 return;
             }
-            offset = (int) (tail % slabBytes);
         }
         slab.putInt(offset, record.length | (tombstone ? TOMBSTONE : 0));
         slab.putInt(offset + 4, sub);
@@ -145,12 +154,15 @@ public final class ValueRing {
     }
 
     /** Bytes of direct memory in use. */
-    public long allocatedBytes() {
-        long bytes = 0;
-        for (ByteBuffer slab : slabs) {
-            bytes += slab == null ? 0 : slabBytes;
+    public synchronized long allocatedBytes() {
+        return (long) slabsHeld * slabBytes;
+    }
+
+    /** Releases the slabs that hold none of the newest {@code bytes}, but not the one that is being filled. Any thread. */
+    public synchronized void shrinkTo(long bytes) {
+        while (slabsHeld > 1 && (long) (slabsHeld - 2) * slabBytes >= bytes) {
+            released.add(new WeakReference<>(removeOldest()));
         }
-        return bytes;
     }
 
     private int slabIndex(long address) {
@@ -158,33 +170,49 @@ public final class ValueRing {
     }
 
     /**
-     * Returns the slab at the tail, after invalidating its old records. If that slab cannot be allocated, the tail wraps to
-     * the first slab. Returns null if no slab could be allocated at all.
+     * Returns a slab for the tail, which has reached a new one: an additional slab if there is memory for it, and otherwise the
+     * oldest. Returns null if no slab could be allocated at all.
      */
-    private @Nullable ByteBuffer enter() {
-        if (slabs[slabIndex(tail)] == null && !allocate(slabIndex(tail))) {
-            if (slabsUsable == 0) {
+    private synchronized @Nullable ByteBuffer enter() {
+        ByteBuffer slab = slabsHeld < slabsUsable ? allocate() : null;
+        if (slab == null) {
+            if (slabsHeld == 0) {
                 return null;
             }
-            tail = (tail / slabBytes + slabs.length - slabIndex(tail)) * slabBytes;
+            slab = removeOldest();
         }
-        floor = Math.max(0, tail - (long) slabBytes * (slabs.length - 1));
-        // What is written from here on must not be seen by a reader that still sees the old floor after its copy.
-        VarHandle.fullFence();
-        return slabs[slabIndex(tail)];
+        if (slabsHeld == 0) {
+            floor = tail - tail % slabBytes;
+        }
+        slabs[slabIndex(tail)] = slab;
+        slabsHeld++;
+        return slab;
     }
 
-    private boolean allocate(int index) {
-        if (index >= slabsUsable) {
-            return false;
+    private ByteBuffer removeOldest() {
+        long oldest = floor;
+        floor = oldest + slabBytes;
+        // What is written from here on must not be seen by a reader that still sees the old floor after its copy.
+        VarHandle.fullFence();
+        ByteBuffer slab = Objects.requireNonNull(slabs[slabIndex(oldest)]);
+        slabs[slabIndex(oldest)] = null;
+        slabsHeld--;
+        return slab;
+    }
+
+    private @Nullable ByteBuffer allocate() {
+        while (!released.isEmpty()) {
+            ByteBuffer slab = released.remove().get();
+            if (slab != null) {
+                return slab;
+            }
         }
         try {
-            slabs[index] = allocator.apply(slabBytes);
-            return true;
+            return allocator.apply(slabBytes);
         } catch (OutOfMemoryError e) {
             // Direct memory has a bound of its own; a cache must not end the process over it. Trying again is slow.
-            slabsUsable = index;
-            return false;
+            slabsUsable = slabsHeld;
+            return null;
         }
     }
 

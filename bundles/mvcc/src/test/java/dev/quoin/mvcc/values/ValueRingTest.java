@@ -67,6 +67,26 @@ class ValueRingTest {
     }
 
     @Test
+    void shrinksToTheNewestBytesAndGrowsAgainIntoTheSameSlabs() {
+        List<ByteBuffer> uncollected = new ArrayList<>();
+        ValueRing large = new ValueRing(1024, 8, size -> {
+            uncollected.add(0, ByteBuffer.allocateDirect(size));
+            return uncollected.get(0);
+        });
+        for (long main = 1; main <= 100; main++) {
+            large.append(main, 0, false, new byte[1008]);
+            if (main % 10 == 0) {
+                assertThat(large.read(main - 7, 0)).isNotNull();
+                large.shrinkTo(1500);
+                assertThat(large.allocatedBytes()).isEqualTo(3 * 1024);
+                assertThat(large.read(main - 2, 0)).isNotNull();
+                assertThat(large.read(main - 3, 0)).isNull();
+            }
+        }
+        assertThat(uncollected).hasSize(8);
+    }
+
+    @Test
     void doesNotTakeWhatIsLongerThanASlab() {
         ring.append(2, 0, false, new byte[1009]);
         ring.seal(2, 0);
@@ -127,6 +147,9 @@ class ValueRingTest {
                     long hits = 0;
                     for (long newest = 1; newest < writes; newest = published.get()) {
                         long main = Math.max(2, newest - random.nextInt(40));
+                        if (random.nextInt(200) == 0) {
+                            ring.shrinkTo(0);
+                        }
                         ValueRing.Copy copy = ring.read(main, 0);
                         if (copy != null) {
                             assertThat(Arrays.equals(copy.bytes(), record(main)))
