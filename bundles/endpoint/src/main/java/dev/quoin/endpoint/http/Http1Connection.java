@@ -269,6 +269,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         private final HttpRequest head;
         private final IncomingRequest request;
         private boolean keepAlive;
+        private @Nullable SmallChunks smallChunks;
         private @Nullable Future<?> pipelineTimeout;
 
         Turn(HttpRequest head) {
@@ -311,6 +312,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
                     keepAlive = false;
                 } else {
                     response.headers().set("Transfer-Encoding", HttpHeaderValues.CHUNKED);
+                    // The encoder drops the body of some other statuses.
+                    smallChunks = status == 200 ? SmallChunks.of(ctx.pipeline()) : null;
                 }
             }
             keepAlive &= !bodyPending();
@@ -326,6 +329,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         public ChannelFuture writeBody(ByteBuf part, boolean last) {
             if (webSocket != null) {
                 return ctx.write(part);
+            }
+            if (smallChunks != null && !last && SmallChunks.fits(part)) {
+                return smallChunks.write(part);
             }
             return ctx.write(last ? new DefaultLastHttpContent(part) : new DefaultHttpContent(part));
         }

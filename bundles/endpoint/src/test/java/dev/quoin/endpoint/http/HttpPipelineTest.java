@@ -97,6 +97,20 @@ final class HttpPipelineTest {
     }
 
     @Test
+    void smallAndLargeChunksKeepTheirOrderAndAnEmptyPartEndsNothing() {
+        send(GET);
+        HttpResponder.HttpBody body = open.remove().stream(200, Map.of());
+        String small = "s".repeat(4096);
+        String large = "l".repeat(4097);
+        for (String part : new String[] {small, "", large, "x"}) {
+            body.write(part.getBytes(StandardCharsets.UTF_8));
+        }
+        body.end();
+        assertThat(received())
+                .endsWith("\r\n\r\n1000\r\n" + small + "\r\n1001\r\n" + large + "\r\n1\r\nx\r\n0\r\n\r\n");
+    }
+
+    @Test
     void streamedAnswerToHttp10EndsWithTheConnection() {
         send("GET /wait HTTP/1.0\r\n\r\n");
         HttpResponder.HttpBody body = open.remove().stream(200, Map.of());
