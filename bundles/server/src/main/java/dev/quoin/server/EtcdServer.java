@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.server.raft.LogTrimmer;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.env.Disk;
@@ -154,6 +155,7 @@ final class EtcdServer implements AutoCloseable {
         services.pipeline().scheduleEssential("raft ticks", options.raft().heartbeatMillis(), loop()::tick);
         services.start(events::ready);
         timer.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
+        timer.every(LogTrimmer.INTERVAL_MILLIS, () -> loop().trimLog(state.store().sizeInUse()));
         integrity.start(timer);
         timer.every(LOOK_MILLIS, this::stopIfStoreFailed);
         timer.every(LOOK_MILLIS, this::lookForDatabase);

@@ -85,4 +85,13 @@ public final class LogBacklog {
     public long lastRead(long nanos) {
         return nanos - readerNanos < READER_NANOS ? readerIndex : Long.MAX_VALUE;
     }
+
+    /**
+     * Returns the index after which a backup would resume, however long it has been away. Returns {@link Long#MAX_VALUE} if there is
+     * none that could resume from a log with this first index.
+     */
+    long resumesAfter(long firstIndex) {
+        long index = readerIndex;
+        return index >= firstIndex - 1 ? index : Long.MAX_VALUE;
+    }
 }

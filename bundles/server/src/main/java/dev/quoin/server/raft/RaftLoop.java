@@ -31,6 +31,7 @@ public final class RaftLoop {
     private final RaftStatus status;
     private final RaftClock clock;
     private final ReadyHandler readyHandler;
+    private final LogTrimmer trimmer = new LogTrimmer();
     private volatile boolean tickQueued;
     private boolean electsAlone;
 
@@ -204,6 +205,12 @@ public final class RaftLoop {
     /** Drops the log in memory up to an index. */
     public void compact(long index) {
         executor.submit(() -> raft.compact(Math.min(index, raft.applied())));
+    }
+
+    /** Drops the old entries that are not worth their memory beside a store of this size; see {@link LogTrimmer}. */
+    public void trimLog(long storeBytes) {
+        executor.submit(
+                () -> trimmer.trim(raft, Math.min(savedIndex, backlog().resumesAfter(raft.firstIndex())), storeBytes));
     }
 
     /** Reports a durable snapshot: the entries up to its index may be dropped whenever the log is too large. */

@@ -1,0 +1,36 @@
+package dev.quoin.server.raft;
+
+import dev.quoin.api.raft.Raft;
+import dev.quoin.api.raft.Status;
+
+/**
+ * Keeps the log in memory in proportion to a small store. A log that is larger than the store saves a follower nothing, because a
+ * snapshot is then the smaller transfer. Raft's thread.
+ *
+ * <p>Only a leader knows what the followers lack, and any member may be the next leader. So every member keeps what it has applied
+ * since its last run.
+ */
+public final class LogTrimmer {
+    public static final long INTERVAL_MILLIS = 60_000;
+
+    /** Even the snapshot of an empty store costs several syncs, so this much of the log is always worth keeping. */
+    static final long KEPT_BYTES_MIN = 8L << 20;
+
+    private long appliedAtLastRun;
+
+    LogTrimmer() {}
+
+    /** @param lastUnneeded the last index that a saved snapshot covers and no backup needs */
+    void trim(Raft raft, long lastUnneeded, long storeBytes) {
+        Status status = raft.status();
+        long last = Math.min(lastUnneeded, appliedAtLastRun);
+        appliedAtLastRun = status.applied();
+        for (Status.Progress follower : status.progress().values()) {
+            last = Math.min(last, follower.match());
+        }
+        long keptBytes = Math.max(KEPT_BYTES_MIN, storeBytes);
+        if (raft.logBytes() > keptBytes) {
+            raft.compactToSize(last, keptBytes);
+        }
+    }
+}
