@@ -50,7 +50,7 @@ public interface MemberExecutors {
     /** Runs short tasks at their time, one at a time. An exception of a task is logged, and cancels no task. */
     interface Timer extends AutoCloseable {
 
-        /** Runs a task every {@code millis}, first after one interval. Missed runs are skipped. */
+        /** Runs a task every {@code millis}, first within one interval. Missed runs are skipped. */
         void every(long millis, Runnable task);
 
         /** Runs a task once, after {@code millis}. */

@@ -1,5 +1,9 @@
 package dev.quoin.server.concurrent;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -111,6 +115,9 @@ public final class ThreadExecutors implements MemberExecutors {
         private final String name;
         private final ScheduledThreadPoolExecutor executor;
 
+        /** The periodic tasks by their interval. They share one wake-up of the thread, which costs more than most of them. */
+        private final Map<Long, List<Runnable>> periodic = new HashMap<>();
+
         ThreadTimer(String name) {
             this.name = name;
             executor = new ScheduledThreadPoolExecutor(1, daemons(name, false));
@@ -121,8 +128,20 @@ public final class ThreadExecutors implements MemberExecutors {
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // guarded() reports what goes wrong; the timer ends the task
-        public void every(long millis, Runnable task) {
-            executor.scheduleWithFixedDelay(() -> guarded(task), millis, millis, TimeUnit.MILLISECONDS);
+        public synchronized void every(long millis, Runnable task) {
+            List<Runnable> tasks = periodic.computeIfAbsent(millis, absent -> new CopyOnWriteArrayList<>());
+            tasks.add(task);
+            if (tasks.size() == 1) {
+                executor.scheduleWithFixedDelay(() -> runAll(tasks), millis, millis, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void runAll(List<Runnable> tasks) {
+            for (Runnable task : tasks) {
+                if (!executor.isShutdown()) {
+                    guarded(task);
+                }
+            }
         }
 
         @Override

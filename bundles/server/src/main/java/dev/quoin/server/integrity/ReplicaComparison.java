@@ -30,6 +30,9 @@ public final class ReplicaComparison implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
     private static final int ROUNDS_BETWEEN_LINES = 30;
 
+    /** After so many rounds without a new entry or a difference, only one round in so many asks the others. */
+    private static final int IDLE_ROUNDS = 5;
+
     private final AppliedHashes hashes;
     private final ReplicaHashes peers;
     private final HistoryComparison histories;
@@ -42,6 +45,7 @@ public final class ReplicaComparison implements Runnable {
     private @Nullable Applied noted;
     private long compared;
     private int quietRounds;
+    private long idleRounds;
 
     private volatile Set<Long> differing = Set.of();
 
@@ -90,6 +94,10 @@ public final class ReplicaComparison implements Runnable {
             Applied chosen = noted;
             noted = hashes.comparable(compared);
             if (chosen == null) {
+                return CheckRounds.DONE;
+            }
+            idleRounds = chosen.index() == compared && difference().isEmpty() ? idleRounds + 1 : 0;
+            if (idleRounds > IDLE_ROUNDS && idleRounds % IDLE_ROUNDS != 0) {
                 return CheckRounds.DONE;
             }
             compared = chosen.index();

@@ -51,6 +51,19 @@ class ThreadExecutorsTest {
     }
 
     @Test
+    void aFailingTaskDoesNotStopAnotherOfTheSameInterval() throws Exception {
+        LinkedBlockingQueue<Run> runs = new LinkedBlockingQueue<>();
+        try (MemberExecutors.Timer timer = new ThreadExecutors().timer("timer")) {
+            timer.every(INTERVAL_MILLIS, () -> {
+                throw new IllegalStateException("a bug");
+            });
+            timer.every(INTERVAL_MILLIS, () -> runs.add(new Run(0, 0)));
+            next(runs);
+            next(runs);
+        }
+    }
+
+    @Test
     void aRequestFailsIfAndOnlyIfItsTaskThrows() {
         LinkedBlockingQueue<MemberException> failures = new LinkedBlockingQueue<>();
         try (MemberExecutors.Pool pool = new ThreadExecutors().pool("pool", 1, 3)) {

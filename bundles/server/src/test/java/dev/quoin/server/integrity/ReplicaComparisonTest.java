@@ -77,6 +77,18 @@ class ReplicaComparisonTest {
     }
 
     @Test
+    void anIdleMemberAsksRarelyUntilTheNextEntry() {
+        both("k", "v");
+        for (int i = 0; i < 26; i++) {
+            twoRounds();
+        }
+        assertThat(meters.count("quoin_server_replica_comparisons_total")).isEqualTo(15);
+        write("k", "here", "there");
+        twoRounds();
+        assertThat(comparison.difference()).isNotEmpty();
+    }
+
+    @Test
     void anotherValueIsTold() {
         both("k", "v");
         write("k", "v", "w");

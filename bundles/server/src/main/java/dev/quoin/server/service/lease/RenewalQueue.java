@@ -141,6 +141,9 @@ public final class RenewalQueue {
     private void fail(Predicate<Renewal> selected, EtcdError error) {
         List<Renewal> failed;
         synchronized (this) {
+            if (queued.groups() == 0 && sent.isEmpty()) {
+                return;
+            }
             failed = Stream.concat(sent.stream().flatMap(Batch::renewals), queued.stream())
                     .filter(selected)
                     .toList();
