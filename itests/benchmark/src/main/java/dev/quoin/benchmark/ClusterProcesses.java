@@ -67,6 +67,12 @@ final class ClusterProcesses implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** Makes a member of a cluster without TLS the leader, once it serves. */
+    void moveLeaderTo(ServerProcess member) {
+        cluster.awaitServing(member.server());
+        cluster.moveLeaderTo(member.server());
+    }
+
     /** A member that does not lead. */
     ServerProcess follower() {
         ServerProcess leader = leader();

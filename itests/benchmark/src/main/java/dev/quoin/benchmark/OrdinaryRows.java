@@ -36,6 +36,11 @@ final class OrdinaryRows {
         void print(List<ClusterProcesses> clusters) throws IOException, InterruptedException;
     }
 
+    @FunctionalInterface
+    private interface Wait {
+        void run() throws IOException;
+    }
+
     void run() throws IOException, InterruptedException {
         onNewClusters("paced", false, this::paced);
         onNewClusters("overloaded", false, this::overloaded);
@@ -59,24 +64,26 @@ final class OrdinaryRows {
     }
 
     private OrdinaryLoad load(ClusterProcesses cluster) {
+        // A leader does more than a follower, so the measured members of both clusters must include it.
+        cluster.moveLeaderTo(cluster.members().get(0));
         return OrdinaryLoad.start(
-                cluster.members().stream().map(ServerProcess::port).toList(),
+                Outages.spared(cluster).stream().map(ServerProcess::port).toList(),
                 Duration.ofSeconds(1).dividedBy(options.updateRate));
     }
 
     private void paced(List<ClusterProcesses> clusters) throws IOException {
         try (OrdinaryLoad etcd = load(clusters.get(0));
                 OrdinaryLoad quoin = load(clusters.get(1))) {
+            Outages outages = new Outages(clusters);
             for (int part = 1; part <= PARTS; part++) {
                 long updates = options.scaled(UPDATES) * part / PARTS;
                 String name = String.format(Locale.ROOT, "paced, %,d updates: ", updates);
-                cpuRow(
-                        name + "CPU ms a second",
-                        clusters,
-                        () -> Await.until(
-                                ServerProcess.STEP_LIMIT.plusSeconds(updates / options.updateRate),
-                                () -> updates + " updates",
-                                () -> Math.min(etcd.updates(), quoin.updates()) >= updates));
+                cpuRow(name + "CPU ms a second", clusters, () -> {
+                    awaitUpdates(updates - options.scaled(UPDATES) / PARTS / 2, etcd, quoin);
+                    outages.next();
+                    awaitUpdates(updates, etcd, quoin);
+                });
+                countRow(name + "updates done", List.of(etcd, quoin), OrdinaryLoad::updates);
                 row(name + "anonymous MiB", means(clusters, member -> member.mebibytes("RssAnon")));
                 row(name + "open files", means(clusters, ServerProcess::openFiles));
             }
@@ -84,6 +91,13 @@ final class OrdinaryRows {
         }
         Await.millis(options.unscaled(SETTLE_MILLIS, 0));
         idle("paced", clusters);
+    }
+
+    private void awaitUpdates(long updates, OrdinaryLoad etcd, OrdinaryLoad quoin) {
+        Await.until(
+                ServerProcess.STEP_LIMIT.plusSeconds(updates / options.updateRate),
+                () -> updates + " updates",
+                () -> Math.min(etcd.updates(), quoin.updates()) >= updates);
     }
 
     private void overloaded(List<ClusterProcesses> clusters) throws IOException {
@@ -95,7 +109,9 @@ final class OrdinaryRows {
             for (int i = 0; i < options.width(BUSY_LOOPS); i++) {
                 loops.add(new ProcessBuilder(Subject.taskset(Options.BOTH_CPUS, loop)).start());
             }
-            Await.millis(options.scaled(BUSY_MILLIS));
+            Await.millis(options.scaled(BUSY_MILLIS / 2));
+            new Outages(clusters).next();
+            Await.millis(options.scaled(BUSY_MILLIS / 2));
             outcomes("overloaded", List.of(etcd, quoin));
         } finally {
             loops.forEach(Process::destroyForcibly);
@@ -135,7 +151,7 @@ final class OrdinaryRows {
         cpuRow(name + ", then idle: CPU ms a second", clusters, () -> Await.millis(options.unscaled(IDLE_MILLIS, 100)));
     }
 
-    private static void cpuRow(String name, List<ClusterProcesses> clusters, Runnable wait) throws IOException {
+    private static void cpuRow(String name, List<ClusterProcesses> clusters, Wait wait) throws IOException {
         double[] before = means(clusters, ServerProcess::cpuSeconds);
         long begun = System.nanoTime();
         wait.run();
@@ -154,11 +170,15 @@ final class OrdinaryRows {
         row(name, loads.stream().mapToLong(count).asDoubleStream().toArray());
     }
 
-    /** Returns the mean of each cluster's members. */
+    /** Returns the mean of each cluster's members that keep running. Those with TLS have no outages. */
     private static double[] means(List<ClusterProcesses> clusters, ClusterProcesses.Gauge gauge) throws IOException {
         double[] means = new double[clusters.size()];
         for (int i = 0; i < means.length; i++) {
-            means[i] = clusters.get(i).sum(gauge) / ClusterProcesses.MEMBERS;
+            List<ServerProcess> all = clusters.get(i).members();
+            List<ServerProcess> members = all.get(0).tls() ? all : Outages.spared(clusters.get(i));
+            for (ServerProcess member : members) {
+                means[i] += gauge.of(member) / members.size();
+            }
         }
         return means;
     }
