@@ -120,11 +120,15 @@ server_options() {
   compiler_options
   # A class cache that no longer fits only makes the start slower, so it needs no warning.
   default -Xlog:cds=off -Xlog:cds+dynamic=off --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dio.netty.allocator.type=pooled
+  # Moving the class cache to a random address would write to all its pages, and so copy it into the member's own memory.
+  default -XX:ArchiveRelocationMode=0
   [ "$version" -lt 25 ] || default '-Xlog:aot*=off' -XX:+UseCompactObjectHeaders
   # Native cryptography pins arrays, which before Java 22 holds up a collection; the default gives up after two retries.
   [ "$version" -ge 22 ] || [ "$version" = 0 ] || default -XX:GCLockerRetryAllocationCount=100
   # glibc keeps up to eight arenas for each processor of the machine, whatever the container may use, and each keeps its peak.
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+  # Once a direct buffer has been freed, glibc would take the next ones from an arena, and not return them to the system.
+  export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-2097152}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-4194304}"
 }
 
 collector_options() {
