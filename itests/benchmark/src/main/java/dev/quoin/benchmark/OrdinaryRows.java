@@ -23,6 +23,9 @@ final class OrdinaryRows {
     /** By then the leases of the last clients have expired. */
     private static final int SETTLE_MILLIS = 20_000;
 
+    /** Linux schedules a session as one group, as it does a service or a container. Without one, each thread competes alone. */
+    private static final List<String> OWN_SESSION = List.of("setsid");
+
     private final Pair pair;
     private final Options options;
 
@@ -42,15 +45,15 @@ final class OrdinaryRows {
     }
 
     void run() throws IOException, InterruptedException {
-        onNewClusters("paced", false, this::paced);
-        onNewClusters("overloaded", false, this::overloaded);
-        onNewClusters("mutual TLS", true, this::lonePuts);
+        onNewClusters("paced", false, OWN_SESSION, this::paced);
+        onNewClusters("overloaded", false, List.of(), this::overloaded);
+        onNewClusters("mutual TLS", true, OWN_SESSION, this::lonePuts);
     }
 
-    private void onNewClusters(String name, boolean tls, Rows rows) throws IOException, InterruptedException {
+    private void onNewClusters(String name, boolean tls, List<String> runner, Rows rows) throws IOException, InterruptedException {
         if (options.wants(name)) {
-            try (ClusterProcesses etcd = start(pair.etcd(), tls);
-                    ClusterProcesses quoin = start(pair.quoin(), tls)) {
+            try (ClusterProcesses etcd = start(pair.etcd().under(runner), tls);
+                    ClusterProcesses quoin = start(pair.quoin().under(runner), tls)) {
                 rows.print(List.of(etcd, quoin));
             }
         }
