@@ -109,7 +109,7 @@ tool_options() {
   done <"$home/lib/bulk.options"
 }
 
-# server_options: for a member or a proxy. Sets $memory.
+# server_options [FIRST_ARGUMENT]: for a member or a proxy. Sets $memory.
 server_options() {
   memory='' heap='' initial_heap='' direct=''
   size_memory "" "$user_first" "$user_last"
@@ -117,7 +117,7 @@ server_options() {
   options="-Xmx${heap}m -XX:MaxDirectMemorySize=${direct}m -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions"
   default "-Dquoin.direct-mib=$direct" -XX:MetaspaceSize=64m -XX:+ExitOnOutOfMemoryError
   collector_options
-  compiler_options
+  compiler_options "${1:-}"
   # A class cache that no longer fits only makes the start slower, so it needs no warning.
   default -Xlog:cds=off -Xlog:cds+dynamic=off --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dio.netty.allocator.type=pooled
   # Moving the class cache to a random address would write to all its pages, and so copy it into the member's own memory.
@@ -131,11 +131,15 @@ server_options() {
   export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-2097152}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-4194304}"
 }
 
+is_small() {
+  [ "$memory" -le 768 ] || [ "$heap" -le 384 ]
+}
+
 collector_options() {
   find_collector
   if [ -z "$collector" ]; then
     collector=G1
-    if [ "$memory" -le 768 ] || [ "$heap" -le 384 ] || [ "$(nproc 2>/dev/null)" = 1 ]; then collector=Serial; fi
+    if is_small || [ "$(nproc 2>/dev/null)" = 1 ]; then collector=Serial; fi
     default "-XX:+Use${collector}GC"
   fi
   default "-Xms$((heap < 128 ? heap : 128))m"
@@ -143,15 +147,28 @@ collector_options() {
   [ "$initial_heap" -le "$heap" ] || options="$options -Xms${heap}m"
   case $collector in Serial | G1) default "-Xmn$((heap < 240 ? heap / 5 : 48))m" ;; esac
   if [ "$collector" = G1 ]; then
-    default -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 -XX:G1MixedGCCountTarget=12 -XX:GCTimeRatio=1 \
+    default -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=20 "-XX:G1MixedGCCountTarget=$((heap <= 2048 ? 4 : 12))" -XX:GCTimeRatio=1 \
       -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000 \
       -XX:+ExplicitGCInvokesConcurrent
     user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true
   fi
 }
 
+# has_native_tls: succeeds where the native provider of cryptography can be loaded, which is on Linux with glibc.
+has_native_tls() {
+  [ -d "$home/lib/native" ] && ! user_sets "-Dquoin.tls.native=false " &&
+    { [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ]; }
+}
+
+# compiler_options FIRST_ARGUMENT: a small member rarely serves enough to repay the counting of calls for the optimising compiler.
+# A proxy's memory says nothing about its load, and the JVM's own ciphers are slow without that compiler.
 compiler_options() {
-  choose_compiler optimising
+  compiler=optimising
+  case $1 in
+    grpc-proxy | gateway) ;;
+    *) if is_small && has_native_tls && ! user_sets -XX:Tier -XX:-TieredCompilation; then compiler=quick; fi ;;
+  esac
+  choose_compiler "$compiler"
   if [ "$compiler" = quick ]; then
     default -XX:ReservedCodeCacheSize=128m
     return

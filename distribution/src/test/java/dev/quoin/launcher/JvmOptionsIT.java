@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,11 +128,11 @@ class JvmOptionsIT {
     }
 
     @Test
-    void theServerGetsTheSameCollectorOptionsWithASmallAndALargeMaximum() throws IOException {
+    void aLargeMaximumOnlyDividesTheMixedCollectionsFurther() throws IOException {
         List<String> small = options("etcd", "17", Map.of("QUOIN_HEAP", "512m"));
         assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "12g")))
                 .filteredOn(option -> !small.contains(option))
-                .containsExactly("-Xmx12288m");
+                .containsExactly("-Xmx12288m", "-XX:G1MixedGCCountTarget=12");
     }
 
     @Test
@@ -163,6 +165,21 @@ class JvmOptionsIT {
         Output refused = run("etcd", "17", Map.of("QUOIN_COMPILER", "c2"));
         assertThat(refused.status()).isEqualTo(2);
         assertThat(refused.text()).contains("give quick or optimising");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSmallMemberGetsTheQuickCompilerUnlessItsCiphersOrItsUserNeedTheOther() throws IOException {
+        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "384m"))).contains(QUICK);
+        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "385m"))).doesNotContain(QUICK);
+        assertThat(options("etcd grpc-proxy", "17", Map.of("QUOIN_HEAP", "384m")))
+                .doesNotContain(QUICK);
+        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "384m", "QUOIN_COMPILER", "optimising")))
+                .doesNotContain(QUICK);
+        for (String option : List.of("-Dquoin.tls.native=false", "-XX:-TieredCompilation")) {
+            assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "384m", "QUOIN_JAVA_OPTS", option)))
+                    .doesNotContain(QUICK);
+        }
     }
 
     @ParameterizedTest
