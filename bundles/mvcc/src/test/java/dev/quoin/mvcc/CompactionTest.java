@@ -1,7 +1,5 @@
 package dev.quoin.mvcc;
 
-import dev.quoin.api.metrics.Meters;
-import dev.quoin.mvcc.values.ValueRing;
 import static dev.quoin.mvcc.TestStores.bytes;
 import static dev.quoin.mvcc.TestStores.compact;
 import static dev.quoin.mvcc.TestStores.put;
@@ -11,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.mvcc.values.ValueRing;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,5 @@
 package dev.quoin.server;
 
-import dev.quoin.server.raft.LogTrimmer;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.env.Disk;
@@ -31,6 +30,7 @@ import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.VersionState;
+import dev.quoin.server.raft.LogTrimmer;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.TickAdvance;
 import dev.quoin.server.service.MemberContext;
@@ -155,7 +155,8 @@ final class EtcdServer implements AutoCloseable {
         services.pipeline().scheduleEssential("raft ticks", options.raft().heartbeatMillis(), loop()::tick);
         services.start(events::ready);
         timer.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
-        timer.every(LogTrimmer.INTERVAL_MILLIS, () -> loop().trimLog(state.store().sizeInUse()));
+        timer.every(
+                LogTrimmer.INTERVAL_MILLIS, () -> loop().trimLog(state.store().sizeInUse()));
         integrity.start(timer);
         timer.every(LOOK_MILLIS, this::stopIfStoreFailed);
         timer.every(LOOK_MILLIS, this::lookForDatabase);

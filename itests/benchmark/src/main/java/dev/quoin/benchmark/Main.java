@@ -22,9 +22,10 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            String cpus = Set.of("--production", "--store", "--objects", "--ordinary").contains(group)
-                    ? Options.BOTH_CPUS
-                    : options.serverCpus;
+            String cpus =
+                    Set.of("--production", "--store", "--objects", "--ordinary").contains(group)
+                            ? Options.BOTH_CPUS
+                            : options.serverCpus;
             Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
                     + options.scale + ", beside etcd " + pair.version());
             switch (group) {

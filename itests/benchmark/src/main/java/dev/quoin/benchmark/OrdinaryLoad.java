@@ -112,7 +112,8 @@ final class OrdinaryLoad implements AutoCloseable {
                 .addCompare(Compare.newBuilder()
                         .setKey(key)
                         .setTarget(Compare.CompareTarget.MOD)
-                        .setModRevision(read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision()))
+                        .setModRevision(
+                                read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision()))
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value))))
                 .build();
@@ -125,7 +126,8 @@ final class OrdinaryLoad implements AutoCloseable {
             watch(channel, key(number));
             long lease = LeaseGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())
+                    .leaseGrant(
+                            LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())
                     .getID();
             for (int i = 0; i < RENEWALS; i++) {
                 TimeUnit.SECONDS.sleep(TTL_SECONDS / 3);

@@ -50,7 +50,8 @@ final class OrdinaryRows {
         onNewClusters("mutual TLS", true, OWN_SESSION, this::lonePuts);
     }
 
-    private void onNewClusters(String name, boolean tls, List<String> runner, Rows rows) throws IOException, InterruptedException {
+    private void onNewClusters(String name, boolean tls, List<String> runner, Rows rows)
+            throws IOException, InterruptedException {
         if (options.wants(name)) {
             try (ClusterProcesses etcd = start(pair.etcd().under(runner), tls);
                     ClusterProcesses quoin = start(pair.quoin().under(runner), tls)) {
@@ -61,8 +62,8 @@ final class OrdinaryRows {
 
     private ClusterProcesses start(Subject subject, boolean tls) throws IOException {
         int retentionSeconds = Math.max(1, UPDATES_RETAINED / options.updateRate);
-        Subject compacting =
-                subject.with("--auto-compaction-retention=" + retentionSeconds + "s").with("--snapshot-count=10000");
+        Subject compacting = subject.with("--auto-compaction-retention=" + retentionSeconds + "s")
+                .with("--snapshot-count=10000");
         return ClusterProcesses.start(tls ? subject : compacting, Options.BOTH_CPUS, tls);
     }
 

@@ -1,12 +1,12 @@
 package dev.quoin.mvcc.values;
 
-import java.util.Queue;
-import java.util.Objects;
-import java.util.ArrayDeque;
-import java.lang.ref.WeakReference;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.quoin.server.concurrent;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Map;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

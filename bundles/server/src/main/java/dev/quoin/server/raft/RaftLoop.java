@@ -209,8 +209,8 @@ public final class RaftLoop {
 
     /** Drops the old entries that are not worth their memory beside a store of this size; see {@link LogTrimmer}. */
     public void trimLog(long storeBytes) {
-        executor.submit(
-                () -> trimmer.trim(raft, Math.min(savedIndex, backlog().resumesAfter(raft.firstIndex())), storeBytes));
+        executor.submit(() ->
+                trimmer.trim(raft, Math.min(savedIndex, backlog().resumesAfter(raft.firstIndex())), storeBytes));
     }
 
     /** Reports a durable snapshot: the entries up to its index may be dropped whenever the log is too large. */

@@ -32,8 +32,8 @@ class LogTrimmerTest {
         Progress follower = new Progress(ProgressState.PROBE, match, match + 1, 0, false, false, 0, false);
         for (long applied = 100; applied <= 200; applied += 100) {
             ConfState voters = ConfState.of(List.of(1L, 2L), List.of());
-            raft.status =
-                    new Status(1, new HardState(2, 1, 200), raft.state, applied, 200, 1, 0, voters, Map.of(2L, follower));
+            raft.status = new Status(
+                    1, new HardState(2, 1, 200), raft.state, applied, 200, 1, 0, voters, Map.of(2L, follower));
             trimmer.trim(raft, unneeded, storeMib << 20);
         }
         assertThat(raft.compacted).as(why).isEqualTo(dropped);

@@ -1,6 +1,5 @@
 package dev.quoin.server.service.maintenance;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.env.fixture.CrashableDisk;
@@ -20,6 +19,7 @@ import dev.quoin.server.proposal.NoSpaceAlarm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
