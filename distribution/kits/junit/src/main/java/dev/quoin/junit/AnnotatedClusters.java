@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,9 +22,15 @@ final class AnnotatedClusters {
     /** The key is an annotation with {@code shared = true}, or the base class of Spring tests. */
     private static final Map<Object, Cluster> SHARED = new HashMap<>();
 
+    /** The cluster of the running Spring test class, by its base class. */
+    private static final Map<Class<?>, Cluster> UNSHARED = new HashMap<>();
+
+    /** The last Spring test class that has got a context of its own, by its base class. */
+    private static final Map<Class<?>, Class<?>> CONTEXT_OWNERS = new HashMap<>();
+
     private AnnotatedClusters() {}
 
-    static Cluster start(Quoin asked) {
+    private static Cluster start(Quoin asked) {
         ClusterBuilder builder = Cluster.of(asked.members())
                 .flags(asked.flags())
                 .tls(asked.autoTls() ? Tls.auto() : Tls.off())
@@ -35,12 +42,48 @@ final class AnnotatedClusters {
         return (asked.v2() ? builder.v2() : builder).start();
     }
 
+    /** Starts the cluster of one class or method. */
+    static Cluster startOwn(AnnotatedElement test, Quoin asked) {
+        Cluster cluster = start(asked);
+        synchronized (AnnotatedClusters.class) {
+            springBase(test).ifPresent(base -> UNSHARED.put(base, cluster));
+        }
+        return cluster;
+    }
+
+    /** Closes the cluster of one class or method, unless a test has asked to share it. */
+    static void closeOwn(Cluster cluster) {
+        synchronized (AnnotatedClusters.class) {
+            UNSHARED.values().remove(cluster);
+            if (SHARED.containsValue(cluster)) {
+                return;
+            }
+        }
+        cluster.close();
+    }
+
     /** Returns the running cluster that a class or method shares with others, or empty if it shares none. */
-    static Optional<Cluster> shared(AnnotatedElement test) {
-        return annotation(test)
-                .flatMap(asked -> asked.shared()
-                        ? Optional.of(running(asked, asked))
-                        : springBase(test, asked).map(base -> running(base, asked)));
+    static synchronized Optional<Cluster> shared(AnnotatedElement test) {
+        return annotation(test).flatMap(asked -> asked.shared()
+                ? Optional.of(running(asked, asked))
+                : springBase(test).filter(SHARED::containsKey).map(base -> running(base, asked)));
+    }
+
+    /** As {@link #shared}, but the Spring tests of one base class begin to share the cluster that is running. */
+    static synchronized Optional<Cluster> share(Class<?> test) {
+        springBase(test).ifPresent(base -> SHARED.computeIfAbsent(base,
+                key -> Objects.requireNonNullElseGet(UNSHARED.remove(base), () -> start(annotation(test).orElseThrow()))));
+        return shared(test);
+    }
+
+    /** Returns the class whose Spring context a test class must use, or empty if Spring may choose. */
+    static synchronized Optional<Class<?>> contextOwner(Class<?> test) {
+        return springBase(test).map(base -> CONTEXT_OWNERS.merge(base, test, (earlier, own) -> SHARED.containsKey(base) ? earlier : own));
+    }
+
+    /** Returns whether a Spring test's context must close with its cluster. */
+    static synchronized boolean endsItsContext(Class<?> test) {
+        return springBase(test).filter(base -> !SHARED.containsKey(base)).isPresent();
     }
 
     static Optional<Quoin> annotation(AnnotatedElement test) {
@@ -56,14 +99,15 @@ final class AnnotatedClusters {
         return cluster;
     }
 
-    /** Returns the base class from which a Spring test inherits its annotation, if Spring keeps its context. */
-    private static Optional<Class<?>> springBase(AnnotatedElement test, Quoin asked) {
-        if (!(test instanceof Class<?> type) || !keepsSpringContext(type)) {
+    /** Returns the base class from which a Spring test inherits an annotation without {@code shared}, if Spring keeps its context. */
+    private static Optional<Class<?>> springBase(AnnotatedElement test) {
+        Optional<Quoin> asked = annotation(test).filter(found -> !found.shared());
+        if (asked.isEmpty() || !(test instanceof Class<?> type) || !keepsSpringContext(type)) {
             return Optional.empty();
         }
         Class<?> base = type;
         for (Class<?> parent = type.getSuperclass();
-                parent != null && annotation(parent).equals(Optional.of(asked));
+                parent != null && annotation(parent).equals(asked);
                 parent = parent.getSuperclass()) {
             base = parent;
         }

@@ -51,7 +51,7 @@ public final class Cluster implements AutoCloseable {
      * @throws ClusterException if a member fails to start
      */
     public static Cluster sharedBy(Class<?> testClass) {
-        return AnnotatedClusters.shared(testClass)
+        return AnnotatedClusters.share(testClass)
                 .orElseThrow(() -> new IllegalArgumentException("add @Quoin(shared = true) to " + testClass.getName()));
     }
 

@@ -53,8 +53,8 @@ public @interface Quoin {
      * Whether all classes and methods with an equal annotation use one cluster, which runs until the JVM ends. They see each
      * other's keys and faults.
      *
-     * <p>Spring tests that inherit this annotation from one base class share a cluster in any case, because Spring reuses their
-     * application context with the clients in it. Those with {@code @DirtiesContext} on the class do not.
+     * <p>Spring tests that inherit this annotation from one base class also share a cluster if they call {@link Cluster#sharedBy}.
+     * Otherwise each of these classes has its own cluster and its own application context.
      */
     boolean shared() default false;
 }

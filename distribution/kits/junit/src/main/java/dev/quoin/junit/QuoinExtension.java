@@ -36,7 +36,7 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     private static Cluster own(ExtensionContext context, AnnotatedElement element, Quoin asked) {
         // Held until the last class is done, so that the distribution is unpacked once.
         once(context.getRoot(), HeldInstallation.class, HeldInstallation.class, HeldInstallation::new);
-        return once(context, element, HeldCluster.class, () -> new HeldCluster(AnnotatedClusters.start(asked)))
+        return once(context, element, HeldCluster.class, () -> new HeldCluster(AnnotatedClusters.startOwn(element, asked)))
                 .cluster();
     }
 
@@ -69,7 +69,7 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     private record HeldCluster(Cluster cluster) implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
-            cluster.close();
+            AnnotatedClusters.closeOwn(cluster);
         }
     }
 

@@ -7,6 +7,8 @@ import dev.quoin.junit.Cluster;
 import dev.quoin.junit.Member;
 import dev.quoin.junit.Quoin;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -20,6 +22,8 @@ import org.springframework.test.context.DynamicPropertySource;
 @SpringBootTest(classes = Base.Beans.class)
 @Quoin(features = {"storage-memory", "api-v3"})
 abstract class Base {
+    private static final Set<Client> CLIENTS = new HashSet<>();
+
     @Configuration
     static class Beans {
         @Bean
@@ -41,6 +45,8 @@ abstract class Base {
     @Test
     void theContextsClientReachesTheTestsCluster(@Autowired Client client, Member member) {
         assertThat(client.endpoints()).containsExactly(member.clientUrl().toString());
+        CLIENTS.add(client);
+        assertThat(CLIENTS).hasSize(1);
         client.put(getClass().getName(), "v").join();
         assertThat(client.get(getClass().getName()).join()).isPresent();
     }
