@@ -95,7 +95,7 @@ choose_compiler() {
 # tool_options PROGRAM [ARGUMENT...]: for programs other than the server. Most commands end before
 # the optimising compiler or a concurrent collector helps. Those that pass over a whole database need that compiler.
 tool_options() {
-  require_tool_memory ""
+  warn_of_tool_memory ""
   find_collector
   [ -n "$collector" ] || default -XX:+UseSerialGC
   # Go sends the password of HTTPS_PROXY when it opens a tunnel.

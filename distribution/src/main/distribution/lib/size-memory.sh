@@ -117,9 +117,9 @@ size_memory() {
   heap=$((heap < initial_heap ? initial_heap : heap))
 }
 
-# require_tool_memory ROOT: ends the script if another process leaves too little of the container's memory for a tool's JVM.
-# The kernel would otherwise kill the largest process, which is the member. The page cache does not count as used.
-require_tool_memory() {
+# warn_of_tool_memory ROOT: warns if another process leaves too little of the container's memory for a tool's JVM.
+# The kernel may then kill the largest process, which is the member. The page cache does not count as used.
+warn_of_tool_memory() {
   [ "${QUOIN_MEMORY_CHECK:-}" != off ] || return 0
   memory=1073741824 used=0
   lower_to "$1/sys/fs/cgroup/memory.max"
@@ -131,7 +131,6 @@ require_tool_memory() {
     done <"$statistics"
   done
   [ "$used" -ge 32 ] && [ $((memory - used)) -lt 48 ] || return 0
-  echo "${0##*/}: this container already uses $used of its $memory MiB, so a second JVM could get the member killed;" \
+  echo "${0##*/}: warning: this container already uses $used of its $memory MiB, so a second JVM could get the member killed;" \
     "run the command in another container, raise the memory limit, or set QUOIN_MEMORY_CHECK=off" >&2
-  exit 1
 }

@@ -78,12 +78,12 @@ class SizeMemoryTest {
         "memory.max, anon, 256, 150, true",
         "memory.max, anon, 48, 2, true"
     })
-    void aToolStartsUnlessAnotherProcessFillsItsSmallContainer(
-            String file, String kind, long limit, long used, boolean starts) throws IOException {
+    void aToolWarnsAndStartsIfAnotherProcessFillsItsSmallContainer(
+            String file, String kind, long limit, long used, boolean quiet) throws IOException {
         write("sys/fs/cgroup/" + file, Long.toString(limit * MIB));
         write("sys/fs/cgroup/" + file.replaceFirst("[.].*", ".stat"), kind + " " + used * MIB + "\nfile 99999999");
-        String tool = "require_tool_memory \"$1\"; echo started";
-        assertThat(run(tool, Map.of())).endsWith(starts ? "started" : "set QUOIN_MEMORY_CHECK=off");
+        String tool = "warn_of_tool_memory \"$1\"; echo started";
+        assertThat(run(tool, Map.of())).matches(quiet ? "started" : ".*warning: .*set QUOIN_MEMORY_CHECK=off\nstarted");
         assertThat(run(tool, Map.of("QUOIN_MEMORY_CHECK", "off"))).isEqualTo("started");
     }
 
