@@ -70,14 +70,22 @@ final class Environment {
             throw new Refusal(Refusal.Form.TOLD, key);
         }
         if (flag == null || value.isEmpty() || key.equals(VERSION)) {
-            log.unknownVariable(key, value);
+            log.unknownVariable(key, shown(key, value));
             return null;
         }
         Refusal refusal = give(flag, value);
         if (refusal == null) {
-            log.usedVariable(key, value);
+            log.usedVariable(key, shown(key, value));
         }
         return refusal;
+    }
+
+    /** Masks a password, which may also follow a user's name. */
+    private static String shown(String key, String value) {
+        if (key.endsWith("_PASSWORD") && !value.isEmpty()) {
+            return "***";
+        }
+        return key.endsWith("_USER") ? value.replaceFirst("(?s):.*", ":***") : value;
     }
 
     private @Nullable Refusal give(Flag flag, String value) {
