@@ -104,6 +104,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <useModulePath>false</useModulePath>
           <classesDirectory>${bundle.directory}</classesDirectory>
           <!-- Without the parent's system property for Netty, which an application does not have. -->
           <argLine>${test.agent} ${test.compiler} ${test.heap} -XX:+UseSerialGC</argLine>

@@ -13,9 +13,11 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,12 @@ final class LibraryLoader extends URLClassLoader {
     static {
         registerAsParallelCapable();
     }
+
+    /** The packages on the application's module path, for which the platform class loader would return the application's classes. */
+    private static final Set<String> HOST_PACKAGES = ModuleLayer.boot().modules().stream()
+            .filter(module -> module.getClassLoader() != null && !module.getClassLoader().equals(getPlatformClassLoader()))
+            .flatMap(module -> module.getPackages().stream())
+            .collect(Collectors.toUnmodifiableSet());
 
     private final List<JarFile> libraries = new ArrayList<>();
     /** By package; those of the JDK are not in it. */
@@ -70,7 +78,10 @@ final class LibraryLoader extends URLClassLoader {
             }
             JarFile library = packages.get(packageOf(name));
             Class<?> found = library == null ? null : find(name, library);
-            return found == null ? super.loadClass(name, resolve) : found;
+            if (found != null) {
+                return found;
+            }
+            return HOST_PACKAGES.contains(packageOf(name)) ? findClass(name) : super.loadClass(name, resolve);
         }
     }
 
