@@ -116,7 +116,7 @@
   </feature>
 
   <feature name="quoin-discovery" version="${project.version}" install="manual"
-           description="Bootstrap by a discovery service or DNS SRV records">
+           description="Bootstrap by a discovery service or DNS SRV records, and joining a running cluster">
     <feature>quoin-client</feature>
     <bundle start-level="10">mvn:dnsjava/dnsjava/${dnsjava.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/discovery/${project.version}</bundle>

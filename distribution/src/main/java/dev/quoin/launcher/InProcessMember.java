@@ -1,5 +1,7 @@
 package dev.quoin.launcher;
 
+import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.api.join.Joining;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.embedded.SharedActivators;
 import dev.quoin.launcher.embedded.SharedLibraries;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -57,7 +60,9 @@ public final class InProcessMember implements AutoCloseable {
     private final List<EtcdLog> logs;
     private final SharedActivators activators;
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
+    private final CompletableFuture<Void> voting = new CompletableFuture<>();
     private final Map<String, Map<String, Object>> configurations;
+    private volatile @Nullable BiFunction<?, ?, ?> joinTransport;
 
     private InProcessMember(
             Launch.Plan plan,
@@ -78,9 +83,30 @@ public final class InProcessMember implements AutoCloseable {
         Map<String, String> properties = new HashMap<>(facts);
         logging.stringPropertyNames().forEach(name -> properties.put(name, logging.getProperty(name)));
         framework = ServerFramework.create(home, cache, properties, plan.log());
-        framework.beforeBundles(activators::join);
+        framework.beforeBundles(this::prepareFramework);
         framework.onWarning(this::warn);
-        framework.whenServing(() -> serving.complete(null));
+        CompletableFuture<Void> open = new CompletableFuture<>();
+        framework.whenServing(() -> open.complete(null));
+        var unused = open.runAfterBoth(voting, () -> serving.complete(null));
+    }
+
+    private void prepareFramework(BundleContext context) {
+        activators.join(context);
+        Runnable votes = () -> voting.complete(null);
+        if (plan.settings().joins()) {
+            offer(Runnable.class.getName(), votes, Map.of(ServiceRoles.PROPERTY, Joining.VOTING));
+        } else {
+            votes.run();
+        }
+        BiFunction<?, ?, ?> transport = joinTransport;
+        if (transport != null) {
+            offer(BiFunction.class.getName(), transport, Map.of(ServiceRoles.PROPERTY, Joining.TRANSPORT));
+        }
+    }
+
+    /** Sets the service that {@link Joining#TRANSPORT} describes. Call it before {@link #start}. */
+    public void joinThrough(BiFunction<?, ?, ?> transport) {
+        joinTransport = transport;
     }
 
     /**
@@ -154,7 +180,7 @@ public final class InProcessMember implements AutoCloseable {
                     framework.failure().complete("its OSGi framework was stopped");
                 }
             });
-            activators.join(context);
+            prepareFramework(context);
         });
     }
 
@@ -213,6 +239,7 @@ public final class InProcessMember implements AutoCloseable {
 
     /**
      * Completes when the member first serves on its ports, or with an {@link IllegalStateException} if it fails first.
+     * A member with {@code --join} must also have become a voter.
      */
     public CompletableFuture<Void> serving() {
         return serving.copy();

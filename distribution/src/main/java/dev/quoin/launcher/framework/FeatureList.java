@@ -20,7 +20,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,11 +65,16 @@ public final class FeatureList {
         return names(content.toString());
     }
 
-    /** Adds the feature {@code deploy} if the member has public keys: without it, such a member would never serve. */
+    /** Adds the features without which a member that has public keys, or {@code --join}, would never serve. */
     public static List<String> withImplied(List<String> chosen, Settings settings) {
-        return settings.list("deploy-public-keys").stream().allMatch(String::isBlank)
-                ? chosen
-                : Stream.concat(chosen.stream(), Stream.of("deploy")).distinct().toList();
+        Set<String> all = new LinkedHashSet<>(chosen);
+        if (!settings.list("deploy-public-keys").stream().allMatch(String::isBlank)) {
+            all.add("deploy");
+        }
+        if (settings.joins()) {
+            all.addAll(List.of("cluster", "discovery"));
+        }
+        return List.copyOf(all);
     }
 
     private static List<String> names(String text) {

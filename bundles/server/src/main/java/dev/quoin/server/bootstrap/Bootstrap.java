@@ -127,6 +127,10 @@ public final class Bootstrap {
                             + ", as after a backup that failed (etcd's etcdctl backup --with-v3 fails on Quoin's directory);"
                             + " make the backup again with Quoin's etcdutl, or give an empty --data-dir for an empty cluster");
         }
+        if (source.joinsByItself()) {
+            createDirectories();
+            return enter(source.addSelf(lookup("--join joins a running cluster")), options.advertisePeerUrls());
+        }
         if (options.initialClusterState().equals("existing")) {
             return join();
         }
@@ -144,11 +148,15 @@ public final class Bootstrap {
         createDirectories();
         RemoteCluster cluster = lookup("--initial-cluster-state=existing joins a running cluster")
                 .join(configured, options.requestedRelease());
+        return enter(cluster, configured.ownUrls());
+    }
+
+    private Booted enter(RemoteCluster cluster, List<String> ownUrls) throws IOException, BootException {
         ClusterMember self = cluster.members().stream()
-                .filter(member -> SameUrls.same(member.peerUrls(), configured.ownUrls()))
+                .filter(member -> SameUrls.same(member.peerUrls(), ownUrls))
                 .findFirst()
                 .orElseThrow(() -> new BootException(
-                        "error validating peerURLs " + cluster + ": no member has " + configured.ownUrls()));
+                        "error validating peerURLs " + cluster + ": no member has " + ownUrls));
         return begin(self.id(), cluster.id(), List.of(), cluster);
     }
 

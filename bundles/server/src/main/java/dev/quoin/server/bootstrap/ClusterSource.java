@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quoin.api.discovery.Discovery;
+import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.discovery.DiscoverySettings;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberOptions;
@@ -14,11 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, or a discovery service. */
+/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, a discovery service, or {@code --join}. */
 final class ClusterSource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSource.class);
     private static final long POLL_MILLIS = 100;
@@ -59,6 +63,28 @@ final class ClusterSource {
         return InitialCluster.joining(options.name(), members(), options.advertisePeerUrls());
     }
 
+    /** Returns whether the member has {@code --join}, and so never founds a cluster. */
+    boolean joinsByItself() {
+        return source.joinSettings().isSet();
+    }
+
+    /** Adds this member to the cluster of {@code --join}, and returns that cluster as its peer URLs describe it. */
+    RemoteCluster addSelf(ClusterLookup lookup) throws BootException {
+        // A member whose port is taken must not add itself, nor replace the member that has the port.
+        while (!source.portsAreOpen()) {
+            poll(new CompletableFuture<>());
+        }
+        AtomicReference<RemoteCluster> found = new AtomicReference<>();
+        var unused = await(service(source::joining, "--join").add(source.joinSettings(), options.name(), options.advertisePeerUrls(), members -> {
+            try {
+                found.set(lookup.join(InitialCluster.joining(options.name(), members, options.advertisePeerUrls()), options.requestedRelease()));
+            } catch (BootException e) {
+                throw new DiscoveryException(String.valueOf(e.getMessage()), e);
+            }
+        }));
+        return requireNonNull(found.get());
+    }
+
     /** Warns that the flags of a discovery service have no effect on a member with a log. */
     void warnIfIgnored() {
         if (settings.usesService()) {
@@ -95,14 +121,18 @@ final class ClusterSource {
     }
 
     private Discovery service() throws BootException {
+        return service(source::service, "discovery");
+    }
+
+    private <T> T service(Supplier<@Nullable T> bound, String use) throws BootException {
         for (long waited = 0; waited < SERVICE_WAIT_MILLIS; waited += POLL_MILLIS) {
-            Discovery service = source.service();
+            T service = bound.get();
             if (service != null) {
                 return service;
             }
             poll(new CompletableFuture<>());
         }
-        throw new BootException("discovery is configured but not installed; install the feature \"discovery\"");
+        throw new BootException(use + " is configured but not installed; install the feature \"discovery\"");
     }
 
     private String await(CompletableFuture<String> members) throws BootException {

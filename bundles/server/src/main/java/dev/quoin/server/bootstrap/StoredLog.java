@@ -164,7 +164,7 @@ final class StoredLog {
      * for a joining member, whose log starts empty.
      */
     private List<BootstrapPeer> unfinished(Metadata metadata) throws BootException {
-        if (options.initialClusterState().equals("existing")) {
+        if (options.initialClusterState().equals("existing") || source.joinsByItself()) {
             return List.of();
         }
         InitialCluster initial = source.initialCluster(false);

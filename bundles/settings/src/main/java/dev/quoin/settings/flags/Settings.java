@@ -122,4 +122,9 @@ public final class Settings {
     public List<String> list(String name) {
         return (List<String>) value(table.get(name));
     }
+
+    /** Returns whether {@code --join} has a value. */
+    public boolean joins() {
+        return !String.join(",", list("join")).isEmpty();
+    }
 }

@@ -3,10 +3,12 @@ package dev.quoin.embedded;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +21,19 @@ public final class EmbeddedMember implements AutoCloseable {
     private final Lifecycle lifecycle;
     private final ClientUrls urls;
     private final Consumer<ClientBuilder> clientSettings;
+    private final Function<List<String>, Client> membershipClients;
+    private final List<String> joinEndpoints;
+    private final Object leaving = new Object();
+
+    /** Guarded by {@link #leaving}. */
+    private boolean left;
+
     private @Nullable Client client;
     private boolean closed;
 
-    EmbeddedMember(Lifecycle lifecycle, ClientUrls urls, Consumer<ClientBuilder> clientSettings) {
+    EmbeddedMember(Lifecycle lifecycle, ClientUrls urls, Consumer<ClientBuilder> clientSettings, Function<List<String>, Client> membershipClients, List<String> joinEndpoints) {
+ this.membershipClients = membershipClients;
+ this.joinEndpoints = joinEndpoints;
         this.lifecycle = lifecycle;
         this.urls = urls;
         this.clientSettings = clientSettings;
@@ -35,7 +46,8 @@ public final class EmbeddedMember implements AutoCloseable {
 
     /**
      * Returns a future that completes when the member first serves clients, which requires a majority of its cluster. It fails
-     * with a {@link MemberException} if the member fails or is closed before that. Callbacks may block.
+     * with a {@link MemberException} if the member fails or is closed before that. A member that {@linkplain MemberBuilder#join joins}
+     * is ready once it has been promoted. Callbacks may block.
      */
     public CompletableFuture<Void> ready() {
         return lifecycle.ready();
@@ -73,6 +85,30 @@ public final class EmbeddedMember implements AutoCloseable {
             }
             return client;
         }
+    }
+
+    /**
+     * Removes the member from its cluster, and then closes it. That is no {@link #failure}. The data directory stays, but must be deleted
+     * before the member can join again. It blocks uninterruptibly, tries for about 30 seconds, and may be called more than once.
+     *
+     * @throws MemberException if the member does not run, is the only voter, or is needed for the quorum. It is not closed then
+     * @since 1.2
+     */
+    public void leave() {
+        synchronized (leaving) {
+            if (!left && !lifecycle.awaitRemoval(Duration.ZERO)) {
+                List<String> local = List.of(urls.local());
+                lifecycle.leaving(true);
+                try (Client own = membershipClients.apply(local);
+                        Client cluster = membershipClients.apply(joinEndpoints.isEmpty() ? local : joinEndpoints)) {
+                    new Departure(own, cluster, lifecycle).run();
+                    left = true;
+                } finally {
+                    lifecycle.leaving(left);
+                }
+            }
+        }
+        close();
     }
 
     /**

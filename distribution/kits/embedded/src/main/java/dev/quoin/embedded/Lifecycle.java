@@ -3,6 +3,7 @@ package dev.quoin.embedded;
 import dev.quoin.embedded.runtime.Installation;
 import dev.quoin.embedded.runtime.Launched;
 import dev.quoin.embedded.runtime.OwnThread;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -28,13 +29,19 @@ final class Lifecycle {
     /** Completes when the member is to stop: with its failure, or with empty if it is closed. */
     private final CompletableFuture<Optional<MemberException>> ending = new CompletableFuture<>();
 
-    private Lifecycle(ClassLoader host) {
+    /** Runs when the start has succeeded or failed. */
+    private final Runnable afterStart;
+
+    private volatile boolean leaving;
+
+    private Lifecycle(ClassLoader host, Runnable afterStart) {
         this.host = host;
+        this.afterStart = afterStart;
     }
 
     /** Takes over an installation and its prepared member. Neither is kept in a field, so that both can be unloaded. */
-    static Lifecycle start(Installation installation, Launched member, ClassLoader host) {
-        Lifecycle lifecycle = new Lifecycle(host);
+    static Lifecycle start(Installation installation, Launched member, ClassLoader host, Runnable afterStart) {
+        Lifecycle lifecycle = new Lifecycle(host, afterStart);
         lifecycle.spawn("quoin-embedded", () -> lifecycle.run(installation, member));
         return lifecycle;
     }
@@ -45,6 +52,21 @@ final class Lifecycle {
 
     CompletableFuture<MemberException> failure() {
         return failure.copy();
+    }
+
+    /** Sets whether the member's removal is asked for, and therefore no failure. */
+    void leaving(boolean now) {
+        leaving = now;
+    }
+
+    /** Waits uninterruptibly, and returns whether the member was removed. It throws if the member has ended for another reason. */
+    boolean awaitRemoval(Duration limit) {
+        if (!ending.thenApply(reason -> true).completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS).join()) {
+            return false;
+        } else if (ending.join().filter(MemberException::isRemoved).isEmpty()) {
+            throw new MemberException("the member has stopped, and only a running member can leave its cluster", false);
+        }
+        return true;
     }
 
     /** Stops the member, and waits uninterruptibly until that is done. */
@@ -60,7 +82,8 @@ final class Lifecycle {
         } catch (Exception | Error e) {
             ending.complete(Optional.of(e instanceof MemberException known ? known : new MemberException(e)));
         }
-        Optional<MemberException> reason = ending.join();
+        afterStart.run();
+        Optional<MemberException> reason = ending.join().filter(cause -> !(leaving && cause.isRemoved()));
         try {
             reason.ifPresent(cause -> LOG.error("stopping the embedded member: {}", cause.getMessage()));
             release(installation, member);

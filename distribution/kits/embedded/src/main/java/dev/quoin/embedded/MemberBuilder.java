@@ -35,6 +35,7 @@ public final class MemberBuilder {
     private long heapBytes;
     private long directBytes;
     private Consumer<ClientBuilder> clientSettings = client -> {};
+    private Consumer<ClientBuilder> membershipSettings = client -> {};
 
     MemberBuilder() {
         long heap = Runtime.getRuntime().maxMemory();
@@ -90,6 +91,43 @@ public final class MemberBuilder {
     @CanIgnoreReturnValue
     public MemberBuilder initialCluster(String members) {
         return flags("--initial-cluster=" + Objects.requireNonNull(members));
+    }
+
+    /**
+     * Makes a member without data join the running cluster at these client URLs: it adds itself as a learner, catches up, and is promoted.
+     * It waits for as long as that takes, and never founds a cluster. A member with data starts as usual.
+     *
+     * @throws IllegalArgumentException if no endpoint is given
+     * @since 1.2
+     */
+    @CanIgnoreReturnValue
+    public MemberBuilder join(String... endpoints) {
+        if (Stream.of(endpoints).allMatch(String::isBlank)) {
+            throw new IllegalArgumentException("join needs the client URL of at least one running member");
+        }
+        return flags("--join=" + String.join(",", endpoints));
+    }
+
+    /**
+     * Sets whether a member that {@linkplain #join joins} first removes the member of its name, once that one is down. Without this, such a
+     * member makes the start fail.
+     *
+     * @since 1.2
+     */
+    @CanIgnoreReturnValue
+    public MemberBuilder replace(boolean replace) {
+        return flags("--join-replace=" + replace);
+    }
+
+    /**
+     * Adds to the settings of {@link #client} for {@link #join} and {@link EmbeddedMember#leave}, which need the root role.
+     *
+     * @since 1.2
+     */
+    @CanIgnoreReturnValue
+    public MemberBuilder membershipClient(Consumer<ClientBuilder> settings) {
+        membershipSettings = Objects.requireNonNull(settings);
+        return this;
     }
 
     /** Adds any flags of {@code bin/etcd}, in the form {@code --name=value}. */
@@ -216,7 +254,7 @@ public final class MemberBuilder {
     List<String> effectiveFlags() {
         String prefix = "--initial-advertise-peer-urls=";
         List<String> all = new ArrayList<>(flags);
-        if (flagNames().stream().noneMatch(name -> name.matches("name|initial-cluster|discovery.*"))) {
+        if (flagNames().stream().noneMatch(name -> name.matches("name|initial-cluster|join|discovery.*"))) {
             flags.stream()
                     .filter(flag -> flag.startsWith(prefix))
                     .reduce((earlier, later) -> later)
@@ -255,7 +293,11 @@ public final class MemberBuilder {
             }
             ClientUrls urls =
                     new ClientUrls(launched.values("listen-client-urls"), launched.values("advertise-client-urls"));
-            return new EmbeddedMember(Lifecycle.start(installation, launched, host), urls, clientSettings);
+            JoinTransport transport = new JoinTransport(clientSettings.andThen(membershipSettings), host);
+            launched.joinThrough(transport);
+            List<String> joined = launched.values("join").stream().filter(url -> !url.isBlank()).toList();
+            Lifecycle lifecycle = Lifecycle.start(installation, launched, host, transport::close);
+            return new EmbeddedMember(lifecycle, urls, clientSettings, transport::open, joined);
         } catch (Exception e) {
             launched.close();
             throw e;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,11 @@ public final class Launched {
     /** Adds a Config Admin configuration, before the start. */
     public void configure(String pid, Map<String, ?> settings) throws Exception {
         answer(member.getClass().getMethod("configure", String.class, Map.class), member, pid, settings);
+    }
+
+    /** Sets the transport for the calls with which the member joins, before the start. */
+    public void joinThrough(BiFunction<?, ?, ?> transport) throws Exception {
+        answer(member.getClass().getMethod("joinThrough", BiFunction.class), member, transport);
     }
 
     /** Returns the effective values of a flag that takes a list. */

@@ -1,0 +1,223 @@
+package dev.quoin.discovery.join;
+
+import dev.quoin.api.discovery.DiscoveryException;
+import dev.quoin.api.join.JoinSettings;
+import dev.quoin.api.join.Joining;
+import dev.quoin.client.Keys;
+import dev.quoin.rpc.etcdserverpb.Member;
+import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
+import dev.quoin.rpc.etcdserverpb.MemberListRequest;
+import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds a member without data as a learner. Each round reads the current members and makes the next change, so a crash or a lost response
+ * needs no record. Neither change can cost the quorum: a learner does not count, and only a member that is down is removed.
+ */
+public final class Addition {
+    /** A predecessor counts as down once it has been silent for this long. */
+    static final long DOWN_SECONDS = 5;
+
+    /** The check of the peers also fails while they have not applied the latest change. */
+    private static final long CHECK_SECONDS_MAX = 30;
+
+    private static final long LOG_SECONDS = 30;
+    private static final Logger LOG = LoggerFactory.getLogger(Addition.class);
+
+    private final ClusterCalls calls;
+    private final List<String> endpoints;
+    private final boolean replaces;
+    private final Newcomer self;
+
+    /** When each predecessor was first found silent, by its ID. */
+    private final Map<Long, Long> silentSince = new HashMap<>();
+
+    private OptionalLong firstFailedCheck = OptionalLong.empty();
+    private boolean askedToAdd;
+    private String logged = "";
+    private long loggedAt;
+
+    private record View(String endpoint, long leader, List<Member> members) {}
+
+    public Addition(ClusterCalls calls, JoinSettings settings, String name, List<String> peerUrls) {
+        this.calls = calls;
+        endpoints = new ArrayList<>(settings.endpoints());
+        replaces = Boolean.parseBoolean(settings.get("join-replace"));
+        self = new Newcomer(name, peerUrls);
+    }
+
+    /** Returns the members in the form of {@code --initial-cluster}, once they have passed the check. */
+    public String run(Joining.PeerCheck peers) throws DiscoveryException, InterruptedException {
+        if (endpoints.isEmpty()) {
+            throw failure("--join names no endpoint; give the client URLs of running members");
+        }
+        while (true) {
+            Optional<View> view = look();
+            try {
+                if (view.isPresent() && advance(view.get(), peers)) {
+                    return self.initialCluster(view.get().members());
+                }
+            } catch (StatusRuntimeException e) {
+                requireTemporary(e);
+                waitFor(Refusals.text(e) + advice(e, view.orElseThrow()));
+                // That member may be the only one that lacks a connection to another.
+                Collections.rotate(endpoints, -1);
+            }
+            calls.pause();
+        }
+    }
+
+    private Optional<View> look() throws DiscoveryException, InterruptedException {
+        List<String> failures = new ArrayList<>();
+        while (failures.size() < endpoints.size()) {
+            try {
+                return Optional.of(lookAt(endpoints.get(0)));
+            } catch (StatusRuntimeException e) {
+                requireTemporary(e);
+                failures.add(endpoints.get(0) + ": " + Refusals.text(e));
+                Collections.rotate(endpoints, -1);
+            }
+        }
+        waitFor("no endpoint is a voting member with a quorum (" + String.join("; ", failures)
+                + "). The first member of a new cluster must start without --join");
+        return Optional.empty();
+    }
+
+    private View lookAt(String endpoint) throws DiscoveryException, InterruptedException {
+        StatusResponse status = status(endpoint);
+        if (status.getVersion().matches("3\\.[0-3]\\..*")) {
+            throw failure(endpoint + " is etcd " + status.getVersion() + ", which has no learners; use etcdctl member add");
+        }
+        try {
+            // etcd 3.4 lists the members from its own state, which a linearizable read brings up to date.
+            calls.call(endpoint, KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(Keys.of("health")).setCountOnly(true).build());
+        } catch (StatusRuntimeException e) {
+            if (Refusals.isOutage(e)) {
+                throw e;
+            }
+        }
+        MemberListRequest list = MemberListRequest.newBuilder().setLinearizable(true).build();
+        return new View(endpoint, status.getLeader(), calls.call(endpoint, ClusterGrpc.getMemberListMethod(), list).getMembersList());
+    }
+
+    /** Makes the next change, and returns true if none is left. */
+    private boolean advance(View view, Joining.PeerCheck peers) throws DiscoveryException, InterruptedException {
+        Optional<Member> own = view.members().stream().filter(self::isAwaitedAs).findFirst();
+        Optional<Member> predecessor = self.predecessor(view.members());
+        if (predecessor.isPresent()) {
+            replace(view, predecessor.get());
+        } else if (own.isPresent()) {
+            return passes(view, own.get(), peers);
+        } else {
+            askedToAdd = true;
+            MemberAddRequest request = MemberAddRequest.newBuilder().addAllPeerURLs(self.peerUrls()).setIsLearner(true).build();
+            Member added = calls.call(view.endpoint(), ClusterGrpc.getMemberAddMethod(), request).getMember();
+            LOG.info("added this member to the cluster as the learner {}", Long.toHexString(added.getID()));
+        }
+        return false;
+    }
+
+    private void replace(View view, Member old) throws DiscoveryException, InterruptedException {
+        if (!replaces) {
+            throw failure(Newcomer.describe(old) + " has this member's name, but the data directory is empty."
+                    + " Check --data-dir and --name; if that member's data is lost, set --join-replace");
+        }
+        long since = silentSince.computeIfAbsent(old.getID(), id -> calls.seconds());
+        if (view.leader() == old.getID() || answers(old)) {
+            silentSince.clear();
+            waitFor(Newcomer.describe(old) + " is running, and is replaced only when it is down");
+        } else if (calls.seconds() - since >= DOWN_SECONDS) {
+            remove(view, old);
+        }
+    }
+
+    /** This member listens at its own URLs already, so only an answer with the other's ID counts there. */
+    private boolean answers(Member old) throws InterruptedException {
+        if (old.getPeerURLsList().stream().anyMatch(url -> !self.peerUrls().contains(url) && calls.accepts(url))) {
+            return true;
+        }
+        for (String url : old.getClientURLsList()) {
+            try {
+                if (status(url).getHeader().getMemberId() == old.getID()) {
+                    return true;
+                }
+            } catch (StatusRuntimeException e) {
+                LOG.debug("{} does not answer: {}", url, Refusals.text(e));
+            }
+        }
+        return false;
+    }
+
+    private boolean passes(View view, Member own, Joining.PeerCheck peers) throws DiscoveryException, InterruptedException {
+        try {
+            peers.check(self.initialCluster(view.members()));
+            return true;
+        } catch (DiscoveryException e) {
+            firstFailedCheck = OptionalLong.of(firstFailedCheck.orElseGet(calls::seconds));
+            if (calls.seconds() - firstFailedCheck.orElseThrow() < CHECK_SECONDS_MAX) {
+                waitFor(String.valueOf(e.getMessage()));
+                return false;
+            }
+            if (askedToAdd && own.getIsLearner()) {
+                // A learner that never starts would keep all others from joining.
+                remove(view, own);
+            }
+            throw failure(e.getMessage() + "; check this member's peer TLS files and its compatibility level");
+        }
+    }
+
+    private void remove(View view, Member member) throws InterruptedException {
+        calls.call(view.endpoint(), ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(member.getID()).build());
+        LOG.warn("removed {} from the cluster", Newcomer.describe(member));
+    }
+
+    private StatusResponse status(String endpoint) throws InterruptedException {
+        return calls.call(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    private static String advice(StatusRuntimeException refusal, View view) {
+        if (Refusals.text(refusal).contains("too many learner")) {
+            return view.members().stream().filter(Member::getIsLearner)
+                    .map(learner -> "; " + Newcomer.describe(learner) + " must first be promoted or removed")
+                    .collect(Collectors.joining());
+        }
+        return Refusals.text(refusal).contains("unhealthy cluster") ? "; if this lasts, start or remove the members that are down" : "";
+    }
+
+    private static void requireTemporary(StatusRuntimeException refusal) throws DiscoveryException {
+        if (Refusals.isAuth(refusal)) {
+            throw failure(Refusals.text(refusal) + "; give the credentials of a user with the root role, as with --join-user");
+        } else if (refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT && !Refusals.text(refusal).contains("auth store")) {
+            throw failure(Refusals.text(refusal));
+        }
+    }
+
+    static DiscoveryException failure(String reason) {
+        return new DiscoveryException("cannot join the cluster: " + reason);
+    }
+
+    private void waitFor(String reason) {
+        if (!reason.equals(logged) || calls.seconds() - loggedAt >= LOG_SECONDS) {
+            LOG.warn("waiting to join the cluster: {}", reason);
+            logged = reason;
+            loggedAt = calls.seconds();
+        }
+    }
+}

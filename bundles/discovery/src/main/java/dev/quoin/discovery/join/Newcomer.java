@@ -1,0 +1,62 @@
+package dev.quoin.discovery.join;
+
+import dev.quoin.api.discovery.DiscoveryException;
+import dev.quoin.gocompat.net.EtcdUrls;
+import dev.quoin.rpc.etcdserverpb.Member;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The joining member, and how it relates to the cluster's members. */
+record Newcomer(String name, List<String> peerUrls) {
+    Newcomer {
+        peerUrls = peerUrls.stream().map(EtcdUrls::normalized).toList();
+    }
+
+    /** Returns whether a member was added for these very URLs and has never served, so that the newcomer may take its ID. */
+    boolean isAwaitedAs(Member member) {
+        return member.getClientURLsCount() == 0
+                && (member.getName().isEmpty() || member.getName().equals(name))
+                && Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(peerUrls));
+    }
+
+    /** Returns the member that has the newcomer's name. It throws for the conflicts that a replacement would not resolve. */
+    Optional<Member> predecessor(List<Member> members) throws DiscoveryException {
+        List<Member> others = members.stream().filter(member -> !isAwaitedAs(member)).toList();
+        for (Member other : others) {
+            if (!other.getName().equals(name) && !Collections.disjoint(other.getPeerURLsList(), peerUrls)) {
+                throw Addition.failure(describe(other) + " has this member's peer URL; choose another URL, or remove that member");
+            }
+        }
+        if (peerUrls.stream().allMatch(Newcomer::isLocal)
+                && others.stream().flatMap(other -> other.getPeerURLsList().stream()).noneMatch(Newcomer::isLocal)) {
+            throw Addition.failure("the other members cannot reach " + String.join(",", peerUrls)
+                    + "; set --initial-advertise-peer-urls and --listen-peer-urls to this machine's address");
+        }
+        List<Member> named = others.stream().filter(other -> other.getName().equals(name)).toList();
+        if (named.size() > 1) {
+            throw Addition.failure("it has several members named " + name + "; choose another name");
+        }
+        return named.stream().findFirst();
+    }
+
+    private static boolean isLocal(String url) {
+        return EtcdUrls.host(url).matches("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[?::1?]?");
+    }
+
+    /** Formats {@code --initial-cluster}. The others go by their IDs, because their names may be empty or equal. */
+    String initialCluster(List<Member> members) {
+        return members.stream()
+                .flatMap(member -> member.getPeerURLsList().stream()
+                        .map(url -> (isAwaitedAs(member) ? name : Long.toHexString(member.getID())) + "=" + url))
+                .collect(Collectors.joining(","));
+    }
+
+    static String describe(Member member) {
+        return "member " + Long.toHexString(member.getID()) + " ("
+                + (member.getName().isEmpty() ? "not started" : member.getName()) + ", "
+                + String.join(",", member.getPeerURLsList()) + ")";
+    }
+}

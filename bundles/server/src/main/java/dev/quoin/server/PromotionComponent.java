@@ -1,0 +1,70 @@
+package dev.quoin.server;
+
+import dev.quoin.api.join.Joining;
+import dev.quoin.api.server.Ready;
+import dev.quoin.server.concurrent.Repeater;
+import dev.quoin.server.concurrent.ThreadExecutors;
+import dev.quoin.server.config.DiscoverySource;
+import dev.quoin.server.membership.SelfPromotion;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/** Has a serving learner with {@code --join} promoted, also after a restart, and tells the launcher when the member votes. */
+@Component(service = {}, immediate = true)
+public final class PromotionComponent {
+    private final MemberComponent member;
+    private final DiscoverySource source;
+    private final @Nullable Runnable voting;
+    private final SelfPromotion promotion;
+    private final Repeater steps;
+
+    @Activate
+    public PromotionComponent(
+            @Reference MemberComponent member,
+            @Reference DiscoverySource source,
+            @Reference(target = "(quoin.role=" + Joining.VOTING + ")", cardinality = ReferenceCardinality.OPTIONAL) @Nullable Runnable voting) {
+        this.member = member;
+        this.source = source;
+        this.voting = voting;
+        promotion = new SelfPromotion(source::promote);
+        steps = new Repeater(new ThreadExecutors(), "quoin-promotion", SelfPromotion.STEP_MILLIS, this::step);
+    }
+
+    /** It is optional, because a mandatory reference of this bundle counts as something that the member lacks. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindReady(Ready ready) {
+        if (source.joinSettings().isSet()) {
+            steps.wake();
+        }
+    }
+
+    void unbindReady(Ready ready) {
+        promotion.cancel();
+    }
+
+    private boolean step() {
+        EtcdServer server = member.status().running();
+        if (server == null || !server.ready()) {
+ return false;
+}
+        if (promotion.step(server.headers().memberId(), server.state().membership().members(),
+                server.services().pipeline().connections()::reachable)) {
+            return true;
+        }
+        if (voting != null) {
+            voting.run();
+        }
+        return false;
+    }
+
+    @Deactivate
+    void stop() {
+        steps.close();
+        promotion.cancel();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quoin.server.membership;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when a learner that has joined by itself asks for its promotion. Any thread. */
+public final class SelfPromotion {
+    public static final long STEP_MILLIS = 100;
+
+    private static final int RETRY_STEPS = 10;
+    private static final int LOG_STEPS = 100;
+    private static final Logger LOG = LoggerFactory.getLogger(SelfPromotion.class);
+
+    private final BiFunction<Long, List<String>, CompletableFuture<Void>> ask;
+    private @Nullable CompletableFuture<?> attempt;
+    private volatile String obstacle = "the cluster has not answered yet";
+    private long steps;
+
+    /** @param ask requests the promotion of a member ID once, and gets the voters' client URLs */
+    public SelfPromotion(BiFunction<Long, List<String>, CompletableFuture<Void>> ask) {
+        this.ask = ask;
+    }
+
+    /** Begins an attempt if one is due, and returns whether the member has still to become a voter. */
+    public synchronized boolean step(long self, List<ClusterMember> members, LongPredicate reachable) {
+        List<ClusterMember> voters = members.stream().filter(member -> !member.learner()).toList();
+        if (voters.stream().anyMatch(voter -> voter.id() == self)) {
+            if (attempt != null) {
+                LOG.info("this member has joined the cluster as a voting member");
+            }
+            cancel();
+            return false;
+        }
+        List<ClusterMember> up = voters.stream().filter(voter -> reachable.test(voter.id())).toList();
+        // The others must be a quorum without this member, which a single voter cannot be.
+        if (up.size() < Math.min(voters.size(), (voters.size() + 1) / 2 + 1)) {
+            obstacle = "only " + up.size() + " of " + voters.size() + " voting members are up; start or remove the others";
+        } else if (steps % RETRY_STEPS == 0 && (attempt == null || attempt.isDone())) {
+            attempt = ask.apply(self, up.stream().flatMap(voter -> voter.clientUrls().stream()).toList());
+            var unused = attempt.whenComplete((done, failure) -> {
+                if (failure != null) {
+                    obstacle = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+                }
+            });
+        }
+        if (++steps % LOG_STEPS == 0) {
+            LOG.warn("this learner is waiting for its promotion: {}", obstacle);
+        }
+        return true;
+    }
+
+    public synchronized void cancel() {
+        if (attempt != null) {
+            attempt.cancel(true);
+        }
+    }
+}
