@@ -12,7 +12,7 @@
   <artifactId>client.grpc-default</artifactId>
   <packaging>pom</packaging>
   <name>Quoin client: default gRPC</name>
-  <description>gRPC's API for applications that have no gRPC of their own</description>
+  <description>gRPC for applications that have no gRPC of their own</description>
 
   <properties>
     <bnd.skip>true</bnd.skip>
@@ -31,6 +31,27 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
+    </dependency>
+    <!-- The client does not use these. Its release 1.0.0 brought them, so applications may rely on them. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-inprocess</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.internal.InternalFutures;
 import dev.quoin.client.Client;
 import dev.quoin.client.shaded.ShadedTransport;
+import dev.quoin.itests.support.LoopbackCertificate;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
@@ -49,10 +50,7 @@ final class ClientHostsTest {
     @BeforeAll
     static void startEtcd(@TempDir Path files) throws IOException {
         SystemEtcd.assumeInstalled();
-        String openssl = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=etcd"
-                + " -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout etcd.key -out etcd.crt";
-        Program.output(new ProcessBuilder(openssl.split(" ", -1)).directory(files.toFile()));
-        certificate = files.resolve("etcd.crt");
+        certificate = LoopbackCertificate.create(files, "etcd").certificate();
         tlsPort = Ports.free();
         etcd = Server.of(Server.Kind.ETCD, files.resolve("data"));
         etcd.flags(
@@ -124,8 +122,6 @@ final class ClientHostsTest {
                 .isDirectory();
         HostProject host = HostProject.copy("client-alone", directory);
         host.maven("compile");
-        assertThat(versions(host.path("target/dependency"), "netty-|grpc-core|lib.grpc"))
-                .isEmpty();
         compile(
                 files(CHECK, ".java"),
                 classPath(files(RELEASE_1_0_0.resolve("system"), ".jar")),
@@ -137,6 +133,15 @@ final class ClientHostsTest {
                 jar -> !jar.toString().matches(".*/system/(dev/quoin/(client|rpc|lib.grpc)|io/netty|com/google)/.*"));
         archive.add(host.path("target/classes"));
         check(host.java("-cp", classPath(archive), "example.ClientCheck"));
+    }
+
+    @Test
+    @Tag("long")
+    void bringsTheTransportsAndLibrariesOfRelease100() throws IOException {
+        HostProject host = HostProject.copy("client-alone", directory);
+        host.add(Path.of("projects/client-transports"), "src/main/java/example");
+        host.maven("compile");
+        assertThat(Program.output(host.java("-cp", BUILT, "example.Transports"))).contains("NettyServerBuilder");
     }
 
     @ParameterizedTest
