@@ -16,9 +16,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
@@ -66,6 +68,21 @@ final class BaselineTest {
         NavigableSet<String> recorded = new TreeSet<>(Files.readAllLines(file));
         assertThat(recorded).isNotEmpty();
         assertThat(Signatures.breaks(recorded, built)).isEmpty();
+        if (System.getProperty("baseline") != null) {
+            Files.write(file, built);
+        }
+    }
+
+    @Test
+    void aReleasedRecordKeepsItsComponents() throws IOException {
+        List<String> built = new ArrayList<>();
+        for (String name : List.of("api", "client", "embedded", "junit", "exam")) {
+            BuiltBundle bundle = BuiltBundle.of(name);
+            Set<String> exported = name.equals("api") ? bundle.header("Export-Package").keySet() : Set.of(bundle.rootPackage());
+            built.addAll(RecordComponents.of(bundle.classes(), exported::contains));
+        }
+        Path file = BASELINES.resolve("records.txt");
+        assertThat(Files.readAllLines(file)).as("released records, whose patterns would no longer compile; add a type instead of a component").isNotEmpty().isSubsetOf(built);
         if (System.getProperty("baseline") != null) {
             Files.write(file, built);
         }

@@ -22,9 +22,8 @@ final class Signatures {
 
     private Signatures() {}
 
-    /** Of the public types in a directory of classes whose packages are accepted. */
-    static NavigableSet<String> of(Path classes, Predicate<String> packages) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-protected", "-constants"));
+    static String javap(Path classes, Predicate<String> packages, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(options));
         try (Stream<Path> files = Files.walk(classes)) {
             files.filter(file -> file.toString().endsWith(".class"))
                     .filter(file -> packages.test(
@@ -36,7 +35,12 @@ final class Signatures {
         if (ToolProvider.findFirst("javap").orElseThrow().run(out, out, arguments.toArray(String[]::new)) != 0) {
             throw new IOException(text.toString());
         }
-        NavigableSet<String> lines = parse(text.toString());
+        return text.toString();
+    }
+
+    /** Of the public types in a directory of classes whose packages are accepted. */
+    static NavigableSet<String> of(Path classes, Predicate<String> packages) throws IOException {
+        NavigableSet<String> lines = parse(javap(classes, packages, "-protected", "-constants"));
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
             for (String line : List.copyOf(lines)) {

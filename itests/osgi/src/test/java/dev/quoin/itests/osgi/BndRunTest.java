@@ -16,6 +16,8 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The example {@code bndrun}, resolved against the distribution's index and run by bnd's command line. */
 @Tag("long")
@@ -35,6 +37,16 @@ final class BndRunTest {
 
     @Test
     void resolvesLeadsItsGroupAndStopsInOrderWithItsStateKept() throws Exception {
+        run(Path.of(System.getProperty("quoin.examples"), "bndrun"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"009135ff", "e1b16f58", "38322e2e"})
+    void theExampleOfAReleaseStillRuns(String commit) throws Exception {
+        run(new ReleasedSources(commit, directory).example("bndrun"));
+    }
+
+    private void run(Path source) throws Exception {
         SystemEtcd.assumeInstalled();
         Path example = Files.createDirectories(directory.resolve("examples/bndrun"));
         Program.output(
@@ -48,10 +60,10 @@ final class BndRunTest {
         String bnd = Path.of(System.getProperty("quoin.containers"), "biz.aQute.bnd.jar")
                 .toString();
         try (Server etcd = SystemEtcd.start(directory.resolve("etcd"));
-                Stream<Path> files = Files.walk(Path.of(System.getProperty("quoin.examples"), "bndrun"))) {
+                Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path copy = example.resolve(
-                        Path.of(System.getProperty("quoin.examples"), "bndrun").relativize(file));
+                        source.relativize(file));
                 Files.createDirectories(copy.getParent());
                 Files.writeString(copy, Files.readString(file).replace("http://127.0.0.1:2379", etcd.endpoint()));
             }
@@ -76,9 +88,12 @@ final class BndRunTest {
                         () -> etcd.print("get", "--prefix", "/quoin/config-status/")
                                 .contains("applied"));
                 run.stop();
-                assertThat(etcd.print("lease", "list")).contains("found 0 leases");
             }
-            assertThat(example.resolve("data/quoin.config")).content().contains("/quoin/config/app=");
+            // The example of 009135ff asks neither for an orderly stop nor for a data directory.
+            if (!source.toString().contains("009135ff")) {
+                assertThat(etcd.print("lease", "list")).contains("found 0 leases");
+                assertThat(example.resolve("data/quoin.config")).content().contains("/quoin/config/app=");
+            }
         }
     }
 }

@@ -1,0 +1,105 @@
+package dev.quoin.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Shell;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The Maven projects of each release's guide and examples build and run with nothing changed but Quoin's version. Their classes are the same
+ * whether they are compiled against their release or this one, so the run also stands for their binaries. Equal projects run once.
+ */
+@Tag("felix")
+@Tag("long")
+final class ReleasedProjectsTest {
+    private static final String MAVEN = "MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -ntp -DargLine=-XX:TieredStopAtLevel=1 ";
+    private static final String CLASS_PATH = " org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath -Dmdep.outputFile=target/class-path";
+    private static final String PASSED = "Tests run: [1-9]\\d*, Failures: 0, Errors: 0";
+
+    /** The copy that has been built and run, by the project's text. */
+    private final Map<String, Path> tried = new HashMap<>();
+
+    @TestFactory
+    List<DynamicTest> runWithThisVersion(@TempDir Path directory) throws Exception {
+        List<DynamicTest> tests = new ArrayList<>();
+        for (String commit : ReleasedSources.COMMITS) {
+            ReleasedSources release = new ReleasedSources(commit, directory);
+            release.upgradePoms();
+            // ReleasedBundlesTest and BndRunTest have the other two.
+            for (Path project : ReleasedSources.files(release.example(""), "(?!leader-election|bndrun)[\\w-]+")) {
+                tests.add(DynamicTest.dynamicTest(commit + " " + project.getFileName(), () -> check(release, project)));
+            }
+        }
+        tests.removeIf(test -> !test.getDisplayName().matches(System.getProperty("rows", ".*")));
+        return tests;
+    }
+
+    private void check(ReleasedSources release, Path project) throws Exception {
+        String text = text(project, ".*\\.(java|xml|bnd|properties)");
+        if (tried.putIfAbsent(text, project) == null) {
+            run(project);
+        }
+        for (Path module : ReleasedSources.files(project, "(.*/)?src")) {
+            Path built = tried.get(text).resolve(project.relativize(module.getParent()));
+            String classPath = Files.readString(built.resolve("target/class-path"));
+            List<Path> sources = ReleasedSources.files(module, ".*\\.java");
+            assertThat(text(release.compile(sources, classPath, true), ".*\\.class")).as("the classes of %s", module)
+                    .isNotEmpty().isEqualTo(text(release.compile(sources, classPath, false), ".*\\.class"));
+        }
+        System.out.println("The project " + project.getFileName() + " of " + release.commit + " has passed.");
+    }
+
+    private static String text(Path root, String pattern) throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (Path file : ReleasedSources.files(root, pattern)) {
+            all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return all.toString();
+    }
+
+    private static void run(Path project) throws Exception {
+        Shell shell = new Shell(project);
+        String name = project.getFileName().toString();
+        String built = shell.run(MAVEN + (name.matches("junit|pax-exam") ? "test" : "package") + CLASS_PATH);
+        switch (name) {
+            case "junit" -> assertThat(built).containsPattern(PASSED);
+            case "pax-exam" -> assertThat(List.of(built, shell.run(MAVEN + "test -Dquoin.container=karaf"))).allSatisfy(output -> assertThat(output).containsPattern(PASSED));
+            case "own-bundles", "custom-distribution" -> {
+                shell.run("mkdir home; tar xzf */target/*.tar.gz --strip-components=1 -C home");
+                try (Server member = Server.of(Server.Kind.QUOIN, project.resolve("data")).program(project.resolve("home/bin/etcd")).start()) {
+                    member.awaitAnswer("/greeting", "Hello");
+                    assertThat(member.print("put", "k", "v")).contains("OK");
+                }
+            }
+            case "spring-boot" -> runGreeter(project);
+            default -> throw new AssertionError("this test does not know how to run the example " + name);
+        }
+    }
+
+    private static void runGreeter(Path project) throws IOException {
+        int port = Ports.free();
+        String peer = "http://127.0.0.1:" + Ports.free();
+        ProcessBuilder java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-jar", "target/greeter.jar",
+                "--copy=1", "--server.port=" + port, "--member.client-url=http://127.0.0.1:" + Ports.free(), "--member.peer-url=" + peer, "--member.cluster=copy1=" + peer);
+        try (Program copy = Program.start(java.directory(project.toFile()), project.resolve("log"))) {
+            copy.await("its election", () -> Http.tryGet("http://127.0.0.1:" + port + "/role").equals(Optional.of("leader")));
+            copy.stop();
+        }
+    }
+}
