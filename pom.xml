@@ -94,6 +94,7 @@
     <module>distribution/kits/junit/jupiter-default</module>
     <module>distribution/kits/junit</module>
     <module>distribution/kits/exam</module>
+    <module>distribution/kits/spring</module>
     <module>distribution/examples/leader-election</module>
     <module>itests/architecture</module>
     <module>itests/benchmark</module>

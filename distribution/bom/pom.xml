@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- It has no parent, so that a project that imports it gets none of the library versions of Quoin's own build. -->
+<!-- It has no parent, so that a project that imports it gets no other library versions of Quoin's own build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -9,7 +9,7 @@
   <version>1.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quoin BOM</name>
-  <description>The versions of Quoin's artifacts, and of the annotations that a component is written with</description>
+  <description>The versions of Quoin's artifacts, and of the annotations and libraries that a bundle is written with</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -66,6 +66,7 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-exam</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-junit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>quoin-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
@@ -86,6 +87,8 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>distribution</artifactId><version>${project.version}</version><type>kar</type><classifier>karaf</classifier></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId><version>1.5.1</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId><version>1.4.1</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>4.37.1</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 

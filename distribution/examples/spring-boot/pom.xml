@@ -8,7 +8,7 @@
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
-  <artifactId>greeter</artifactId>
+  <artifactId>counter</artifactId>
   <version>1.0.0</version>
   <properties>
     <quoin.version>1.2.0-SNAPSHOT</quoin.version>
@@ -19,13 +19,22 @@
       <artifactId>spring-boot-starter-webmvc</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>quoin-spring-boot-starter</artifactId>
+      <version>${quoin.version}</version>
+    </dependency>
+    <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>quoin-embedded</artifactId>
       <version>${quoin.version}</version>
     </dependency>
   </dependencies>
   <build>
-    <finalName>greeter</finalName>
+    <finalName>counter</finalName>
     <plugins>
       <plugin>
         <groupId>org.springframework.boot</groupId>

@@ -1,138 +1,126 @@
 package dev.quoin.itests.hosts;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
-import dev.quoin.itests.support.Await;
-import dev.quoin.itests.support.Http;
-import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Program;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
-/** {@code quoin-embedded} and {@code quoin-junit} in Spring Boot projects. */
+/** The starter, {@code quoin-embedded} and {@code quoin-junit} in Spring Boot projects. */
 @Tag("long")
 final class EmbeddedInSpringTest {
+    private static final Path EXAMPLE = Path.of("../../distribution/examples/spring-boot");
+
     @TempDir
     Path directory;
 
-    private record Copy(String name, int httpPort, int clientPort, int peerPort) {
+    private record Copy(int number, int httpPort, String clientUrl, String peerUrl) {
         String url(String path) {
             return "http://127.0.0.1:" + httpPort + path;
         }
-
-        String peerUrl() {
-            return "http://127.0.0.1:" + peerPort;
-        }
-
-        boolean answers(String path, String body) {
-            return Http.tryGet(url(path)).equals(Optional.of(body));
-        }
     }
 
-    private final List<Copy> copies = Stream.of("a", "b", "c")
-            .map(name -> new Copy(name, Ports.free(), Ports.free(), Ports.free()))
+    private final List<Copy> copies = Stream.of(1, 2, 3)
+            .map(number -> new Copy(number, Ports.free(), "http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free()))
             .toList();
     private final Map<Copy, Program> running = new HashMap<>();
+    private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(3);
+
+    /** The copies that are called. A caller holds its copy's monitor during a request. */
+    private final Set<Copy> called = ConcurrentHashMap.newKeySet();
+
+    private final Queue<Long> numbers = new ConcurrentLinkedQueue<>();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     @AfterEach
     void killCopies() {
+        callers.shutdownNow();
         running.values().forEach(Program::kill);
     }
 
     @Test
-    void testClassesWithOneSpringContextShareTheirCluster() throws IOException {
+    void testClassesShareAClusterOnlyIfTheyAskTo() throws IOException {
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         assertThat(HostProject.copy("spring-junit", directory)
                         .maven("test", "-DargLine=-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary))
-                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+                .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
         assertThat(temporary).isDirectoryNotContaining("glob:**/quoin-*");
     }
 
     @Test
-    void threeCopiesOfTheExampleOutliveAKilledLeaderWhichThenRejoins() throws IOException {
-        HostProject example = HostProject.copy(Path.of("../../distribution/examples/spring-boot"), directory);
-        example.maven("package");
+    void theExampleGrowsToThreeCopiesAndReplacesALostOneWhileItsCounterStaysExact() throws IOException {
+        HostProject boot4 = HostProject.copy(EXAMPLE, directory.resolve("4"));
+        boot4.maven("package");
+        HostProject boot3 = HostProject.copy(EXAMPLE, directory.resolve("3"));
+        Path pom = boot3.path("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceFirst("<version>4[.0-9]+", "<version>3.5.16").replace("webmvc", "web"));
+        boot3.maven("package");
         for (Copy copy : copies) {
-            start(example, copy);
+            var unused = callers.scheduleWithFixedDelay(() -> count(copy), 0, 200, TimeUnit.MILLISECONDS);
         }
-        for (Copy copy : copies) {
-            setGreeting(copy, "from " + copy.name());
-        }
+        String all = copies.stream().map(Copy::clientUrl).collect(Collectors.joining(","));
+        Copy founder = copies.get(0);
+        start(boot4, founder, "");
+        awaitCounting();
+        start(boot3, copies.get(1), all);
+        start(boot4, copies.get(2), all);
+        awaitCounting();
 
-        Copy killed = awaitLeader();
-        running.remove(killed).kill();
-        setGreeting(awaitLeader(), "while one was away");
-        start(example, killed);
-        awaitGreeting("while one was away");
-        setGreeting(killed, "back again");
+        stopCalling(founder);
+        running.remove(founder).kill();
+        Program.output("rm", "-r", boot4.path("data/copy1"));
+        start(boot4, founder, all);
+        awaitCounting();
 
-        Program stopped = running.remove(awaitLeader());
-        stopped.stop();
-        setGreeting(awaitLeader(), "after a shutdown");
-        assertThat(stopped.wholeLog())
+        copies.forEach(this::stopCalling);
+        long counter = Long.parseLong(Http.get(founder.url("/counter")));
+        assertThat(numbers).doesNotHaveDuplicates().allMatch(number -> number <= counter);
+        assertThat(counter - numbers.size()).as("numbers that went to failed requests: %s", failures).isBetween(0L, (long) failures.size());
+        assertThat(Http.send("POST", founder.clientUrl() + "/v3/cluster/member/list", "{}").body().split("\"name\"", -1)).hasSize(4);
+        System.out.println("The counter is " + counter + " after " + numbers.size() + " answers and these failures: " + failures);
+
+        running.values().forEach(Program::stop);
+        assertThat(running.get(founder).wholeLog())
                 .as("the member's lines, in the layout of Spring Boot")
                 .containsPattern("INFO \\d+ --- .* local-member-id=")
                 .doesNotContain("{\"level\"", "still run");
-
-        running.values().forEach(Program::stop);
         assertThat(directory).as("also the files of the killed copy").isDirectoryNotContaining("glob:**/quoin-*");
     }
 
-    private void start(HostProject example, Copy copy) throws IOException {
-        String cluster =
-                copies.stream().map(each -> each.name() + "=" + each.peerUrl()).collect(Collectors.joining(","));
-        ProcessBuilder command = example.java(
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + directory,
-                "-jar",
-                "target/greeter.jar",
-                "--server.port=" + copy.httpPort(),
-                "--member.name=" + copy.name(),
-                "--member.client-url=http://127.0.0.1:" + copy.clientPort(),
-                "--member.peer-url=" + copy.peerUrl(),
-                "--member.cluster=" + cluster);
-        running.put(copy, Program.start(command, directory.resolve(copy.name() + ".log")));
+    private void start(HostProject example, Copy copy, String join) throws IOException {
+        ProcessBuilder command = example.java("-Xmx256m", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + directory, "-jar", "target/counter.jar",
+                "--copy=" + copy.number(), "--server.port=" + copy.httpPort(), "--management.endpoint.health.show-components=always",
+                "--quoin.member.client-urls=" + copy.clientUrl(), "--quoin.member.peer-urls=" + copy.peerUrl(), "--quoin.member.join=" + join);
+        running.put(copy, Program.start(command, directory.resolve(copy.number() + ".log")));
     }
 
-    private void setGreeting(Copy copy, String greeting) {
-        Program program = running.get(copy);
-        program.await("its HTTP port", () -> Http.succeeds(copy.url("/role")));
-        program.await("a majority", () -> Http.succeeds(copy.url("/leader")));
-        program.await(
-                "a write",
-                () -> Http.send("PUT", copy.url("/greeting"), greeting, "Content-Type", "text/plain")
-                                .statusCode()
-                        == 200);
-        awaitGreeting(greeting);
+    private void awaitCounting() {
+        running.forEach((copy, program) -> {
+            program.awaitLine("Started CounterApplication");
+            program.await("its health", () -> Http.succeeds(copy.url("/actuator/health/quoin")));
+            called.add(copy);
+        });
+        int before = numbers.size();
+        Await.until(Await.LIMIT, () -> "more numbers: " + failures, () -> numbers.size() > before + 20);
     }
 
-    private void awaitGreeting(String greeting) {
-        running.forEach((copy, program) -> program.await(greeting, () -> copy.answers("/greeting", greeting)));
+    private void count(Copy copy) {
+        synchronized (copy) {
+            try {
+                if (called.contains(copy)) {
+                    numbers.add(Long.parseLong(Http.send("POST", copy.url("/counter"), "").body()));
+                }
+            } catch (IOException | NumberFormatException e) {
+                failures.add(e.toString());
+            }
+        }
     }
 
-    /** Waits until one running copy acts as the leader, and all of them name it. */
-    private Copy awaitLeader() {
-        return Await.that("one leader")
-                .until(
-                        () -> running.keySet().stream()
-                                .filter(copy -> copy.answers("/role", "leader"))
-                                .toList(),
-                        leaders -> leaders.size() == 1
-                                && running.keySet().stream()
-                                        .allMatch(copy -> copy.answers(
-                                                "/leader", leaders.get(0).name())))
-                .get(0);
+    private void stopCalling(Copy copy) {
+        synchronized (copy) {
+            called.remove(copy);
+        }
     }
 }

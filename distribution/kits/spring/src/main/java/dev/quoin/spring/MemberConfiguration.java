@@ -1,0 +1,77 @@
+package dev.quoin.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.client.Client;
+import dev.quoin.embedded.EmbeddedMember;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** The embedded member and its client. Spring destroys a bean before those that it depends on, so the member stops last. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(EmbeddedMember.class)
+@ConditionalOnProperty(name = "quoin.member.enabled", matchIfMissing = true)
+class MemberConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberConfiguration.class);
+
+    /** It is never lazy, because the other copies need its vote. */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean
+    @ConditionalOnProperty("quoin.member.data-directory")
+    EmbeddedMember quoinMember(QuoinProperties properties, ClientSettings client, ObjectProvider<SslBundles> bundles, ApplicationContext context) throws InterruptedException {
+        if (!properties.endpoints().isEmpty()) {
+            throw Property.invalid("endpoints", properties.endpoints(), "it excludes an embedded member; use quoin.member.join, or set quoin.member.enabled=false");
+        }
+        // A wrong property of the client must fail the start before the member joins a cluster.
+        client.applyTo(Client.builder());
+        MemberSettings settings = new MemberSettings(requireNonNull(properties.member()), bundles::getObject);
+        EmbeddedMember member;
+        try {
+            member = settings.builder().client(client::applyTo).start();
+        } catch (IllegalArgumentException e) {
+            throw settings.failure(e);
+        }
+        awaitReady(member, settings);
+        var unused = member.failure().thenAccept(cause -> AvailabilityChangeEvent.publish(context, cause, LivenessState.BROKEN));
+        return member;
+    }
+
+    private static void awaitReady(EmbeddedMember member, MemberSettings settings) throws InterruptedException {
+        try {
+            member.ready().get(settings.member().startTimeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            // The copies that the quorum needs may only be started after this one.
+            LOG.warn("the embedded member is not ready after quoin.member.start-timeout; requests fail until it is");
+        } catch (ExecutionException e) {
+            member.close();
+            throw settings.failure(requireNonNull(e.getCause()));
+        } catch (InterruptedException e) {
+            member.close();
+            throw e;
+        }
+    }
+
+    /** The member closes its client. */
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    @ConditionalOnBean(EmbeddedMember.class)
+    Client quoinClient(EmbeddedMember member) {
+        return member.client();
+    }
+}

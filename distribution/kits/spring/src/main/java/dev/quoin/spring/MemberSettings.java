@@ -1,0 +1,77 @@
+package dev.quoin.spring;
+
+import dev.quoin.embedded.EmbeddedMember;
+import dev.quoin.embedded.MemberBuilder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.springframework.boot.ssl.SslBundles;
+
+/** Applies the properties {@code quoin.member.*}. */
+record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundles) {
+    /** The words by which the member's errors refer to each property. */
+    private static final Map<String, String> MENTIONS = Map.of(
+            "name", "--name|local name",
+            "data-directory", "--data-dir|data directory",
+            "client-urls", "-client-urls",
+            "peer-urls", "-peer-urls|peer URL",
+            "initial-cluster", "initial.cluster",
+            "join", "-join(?!-)|cannot join",
+            "replace", "--join-replace",
+            "join-username", "--join-user",
+            "features", "feature(?!-)");
+
+    MemberBuilder builder() {
+        String directory = member.dataDirectory();
+        if (directory == null || directory.isBlank()) {
+            throw Property.invalid("member.data-directory", directory, "an embedded member needs a directory for its data");
+        }
+        Path data = Path.of(directory).toAbsolutePath();
+        MemberBuilder builder = EmbeddedMember.builder().dataDirectory(data).replace(member.replace())
+                .membershipClient(Property.credentials("member.join-", member.joinUsername(), member.joinPassword()));
+        Property.apply("member.name", member.name(), builder::name);
+        Property.apply("member.client-urls", member.clientUrls(), urls -> builder.clientUrls(urls.toArray(String[]::new)));
+        Property.apply("member.peer-urls", member.peerUrls(), urls -> builder.peerUrls(urls.toArray(String[]::new)));
+        Property.apply("member.initial-cluster", String.join(",", member.initialCluster()), builder::initialCluster);
+        Property.apply("member.join", member.join(), urls -> builder.join(urls.toArray(String[]::new)));
+        Property.apply("member.heap", member.heap(), heap -> builder.heapBytes(heap.toBytes()));
+        builder.features(member.features().toArray(String[]::new));
+        requireHttps("member.client-urls", member.clientUrls(), member.ssl());
+        requireHttps("member.peer-urls", member.peerUrls(), member.peerSsl());
+        Path files = data.resolve("fixtures");
+        Property.apply("member.ssl.bundle", member.ssl().bundle(), name -> builder.flags(new BundleFiles(files, "").flags(bundles.get(), name)));
+        Property.apply("member.peer-ssl.bundle", member.peerSsl().bundle(), name -> builder.flags(new BundleFiles(files, "peer-").flags(bundles.get(), name)));
+        member.flags().forEach((name, value) -> builder.flags("--" + name + "=" + value));
+        return builder;
+    }
+
+    private static void requireHttps(String name, List<String> urls, QuoinProperties.Ssl ssl) {
+        if (!Objects.requireNonNullElse(ssl.bundle(), "").isEmpty() && urls.stream().noneMatch(url -> url.startsWith("https:"))) {
+            throw Property.invalid(name, urls, "a port with an SSL bundle needs an https URL");
+        }
+    }
+
+    /** Adds to a member's error, which speaks of flags, the properties that set them. It shows no value, since a flag may be a secret. */
+    IllegalStateException failure(Throwable cause) {
+        String reason = String.valueOf(cause.getMessage());
+        Set<String> names = new TreeSet<>();
+        MENTIONS.forEach((name, words) -> {
+            if (Pattern.compile(words).matcher(reason).find()) {
+                names.add(name);
+            }
+        });
+        Map.of("client-urls", member.clientUrls(), "peer-urls", member.peerUrls()).forEach((name, urls) -> {
+            if (urls.stream().anyMatch(url -> reason.contains(url.replaceFirst(".*//", "")))) {
+                names.add(name);
+            }
+        });
+        member.flags().keySet().stream().filter(reason::contains).forEach(flag -> names.add("flags." + flag));
+        return new IllegalStateException("the embedded member cannot start: " + reason + ". Check quoin.member."
+                + (names.isEmpty() ? "*" : String.join(", quoin.member.", names)));
+    }
+}
