@@ -8,12 +8,15 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Lets an application that has no gRPC transport build channels of its own, for example for {@code Client.over}. It has the
- * lowest priority, so gRPC prefers any other transport. gRPC also loads this class where the shaded transport is missing.
+ * lowest priority, so gRPC prefers any other transport that can work. gRPC also loads this class where the shaded transport is missing.
  */
 public final class FallbackChannelProvider extends ManagedChannelProvider {
+    private static final int ABOVE_NETTY = 6;
+
     @Override
     protected boolean isAvailable() {
         return ShadedTransport.find().isPresent();
@@ -21,7 +24,25 @@ public final class FallbackChannelProvider extends ManagedChannelProvider {
 
     @Override
     protected int priority() {
-        return 0;
+        return isNettyMismatched() && find("io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder").isEmpty() ? ABOVE_NETTY : 0;
+    }
+
+    /** The client brings grpc-netty, which fails at its first call if the application has chosen an older Netty or another gRPC. */
+    private static boolean isNettyMismatched() {
+        Optional<Class<?>> transport = find("io.grpc.netty.NegotiationType");
+        String api = ManagedChannelBuilder.class.getPackage().getImplementationVersion();
+        boolean otherGrpc = transport.map(type -> type.getPackage().getImplementationVersion()).filter(version -> api != null && !version.equals(api)).isPresent();
+        // This class moved from gRPC into Netty 4.2.
+        boolean olderNetty = find("io.grpc.netty.NettyAdaptiveCumulator").isEmpty() && find("io.netty.handler.codec.AdaptiveCumulator").isEmpty();
+        return transport.isPresent() && (otherGrpc || olderNetty);
+    }
+
+    private static Optional<Class<?>> find(String name) {
+        try {
+            return Optional.of(Class.forName(name, false, FallbackChannelProvider.class.getClassLoader()));
+        } catch (ClassNotFoundException | LinkageError e) {
+            return Optional.empty();
+        }
     }
 
     @Override
