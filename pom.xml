@@ -662,6 +662,8 @@
                   </includes>
                   <excludes>
                     <exclude>**/*.class</exclude>
+                    <!-- An annotation processor writes this, and only when it compiles. -->
+                    <exclude>**/spring-configuration-metadata.json</exclude>
                   </excludes>
                 </fileset>
               </filesets>
@@ -684,6 +686,7 @@
                     <include>carried/**</include>
                     <include>lib/**</include>
                     <include>shared/**</include>
+                    <include>fallback/**</include>
                   </includes>
                 </fileset>
               </filesets>

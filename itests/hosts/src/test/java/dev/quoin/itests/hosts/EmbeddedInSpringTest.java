@@ -1,5 +1,17 @@
 package dev.quoin.itests.hosts;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,6 +19,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The starter, {@code quoin-embedded} and {@code quoin-junit} in Spring Boot projects. */
 @Tag("long")
@@ -124,3 +142,4 @@ final class EmbeddedInSpringTest {
         }
     }
 }
+

@@ -34,11 +34,13 @@ final class ReleasedSources {
 
     final String commit;
     private final Path tree;
+    private final List<Path> apiRoots;
 
     ReleasedSources(String commit, Path directory) throws IOException, InterruptedException {
         this.commit = commit;
         tree = directory.resolve(commit);
-        new Shell(tree).run("git -C '" + ROOT + "' archive " + commit + " | tar -x");
+        new Shell(tree).run("git -C '" + ROOT + "' archive " + commit + " -- ':!bundles/*/src/test' ':!itests/*/src/test' ':!distribution/tools' | tar -x");
+        apiRoots = files(tree, "(bundles|distribution/kits|itests)/[^/]+/src/main/java");
         Path guide = example("own-bundles");
         if (!Files.exists(guide)) {
             String page = Files.readString(files(tree, "distribution/docs/write-your-own-\\w+\\.md").get(0));
@@ -70,17 +72,16 @@ final class ReleasedSources {
     /** Compiles sources against this release if {@code binary} is set, and otherwise against the class path alone. */
     Path compile(List<Path> sources, String classPath, boolean binary) throws IOException {
         Path classes = Files.createTempDirectory(tree, "classes");
+        // The client's sources of 1.1.0 name classes of the shaded transport.
+        List<Path> jars = libraries();
+        jars.add(ROOT.resolve("bundles/client.transport/target/client.transport-" + value(ROOT, "version") + "-shaded.jar"));
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-g", "-parameters", "-implicit:none", "-Xprefer:source", "-encoding", "UTF-8",
-                "-d", classes.toString(), "-cp", classPath + File.pathSeparator + join(libraries()), "-sourcepath", binary ? join(apiRoots()) : classes.toString()));
+                "-d", classes.toString(), "-cp", classPath + File.pathSeparator + join(jars), "-sourcepath", binary ? join(apiRoots) : classes.toString()));
         sources.forEach(source -> arguments.add(source.toString()));
         StringWriter messages = new StringWriter();
         PrintWriter out = new PrintWriter(messages);
         assertThat(ToolProvider.findFirst("javac").orElseThrow().run(out, out, arguments.toArray(String[]::new))).as(messages::toString).isZero();
         return classes;
-    }
-
-    private List<Path> apiRoots() throws IOException {
-        return files(tree, "(bundles|distribution/kits|itests)/[^/]+/src/main/java");
     }
 
     private static List<Path> libraries() throws IOException {
@@ -99,6 +100,8 @@ final class ReleasedSources {
             return file;
         }
         try (Builder bnd = new Builder()) {
+            // The example leader-election has this from its parent pom.
+            bnd.setImportPackage("!org.jspecify.annotations,*");
             if (Files.exists(project.resolve("bnd.bnd"))) {
                 bnd.setProperties(project.resolve("bnd.bnd").toFile());
             }
@@ -123,7 +126,7 @@ final class ReleasedSources {
         var imports = new aQute.bnd.header.Parameters(header);
         for (String name : imports.keySet()) {
             String version = "";
-            for (Path root : apiRoots()) {
+            for (Path root : apiRoots) {
                 Path info = root.resolve(name.replace('.', '/')).resolve("package-info.java");
                 version = Files.exists(info) ? Files.readString(info).replaceFirst("(?s).*Version\\(\"([^\"]*).*", "$1") : version;
             }
