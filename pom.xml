@@ -94,6 +94,7 @@
     <module>distribution/kits/junit/jupiter-default</module>
     <module>distribution/kits/junit</module>
     <module>distribution/kits/exam</module>
+    <module>distribution/kits/spring</module>
     <module>distribution/examples/leader-election</module>
     <module>itests/architecture</module>
     <module>itests/benchmark</module>
@@ -661,6 +662,8 @@
                   </includes>
                   <excludes>
                     <exclude>**/*.class</exclude>
+                    <!-- An annotation processor writes this, and only when it compiles. -->
+                    <exclude>**/spring-configuration-metadata.json</exclude>
                   </excludes>
                 </fileset>
               </filesets>
@@ -683,6 +686,7 @@
                     <include>carried/**</include>
                     <include>lib/**</include>
                     <include>shared/**</include>
+                    <include>fallback/**</include>
                   </includes>
                 </fileset>
               </filesets>
