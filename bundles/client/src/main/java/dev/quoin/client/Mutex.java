@@ -75,7 +75,7 @@ public final class Mutex {
     /**
      * Returns this lock as a {@link Lock}, which belongs to a thread and is reentrant, also across the mutexes that one client has
      * for one name. If the lock was lost, {@code unlock} and a further {@code lock} throw an {@link IllegalMonitorStateException}.
-     * It has no conditions.
+     * It has no conditions. A {@code tryLock} of less than a second first acts as {@link #tryLock()}, so that it takes a free lock.
      */
     public Lock asLock() {
         return reentrant;

@@ -65,7 +65,10 @@ final class ReentrantMutex implements Lock {
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         checkInterrupt();
-        return reenter() || enter(mutex.tryLock(Duration.ofNanos(unit.toNanos(time))));
+        long nanos = unit.toNanos(time);
+        // A free lock must be taken, even if that takes longer than the caller would wait for a holder.
+        boolean brief = nanos > 0 && nanos < TimeUnit.SECONDS.toNanos(1);
+        return reenter() || (brief && enter(mutex.tryLock())) || enter(mutex.tryLock(Duration.ofNanos(nanos)));
     }
 
     @Override

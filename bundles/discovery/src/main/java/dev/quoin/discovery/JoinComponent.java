@@ -36,10 +36,15 @@ public final class JoinComponent implements Joining {
     }
 
     @Override
-    public CompletableFuture<Void> promote(JoinSettings settings, long memberId, List<String> furtherEndpoints) {
+    public CompletableFuture<Void> promote(JoinSettings settings, long memberId, List<String> preferred) {
         CompletableFuture<Long> query = queries.run(() -> {
             try (ClusterCalls calls = calls(settings)) {
-                Promotion.ask(calls, Stream.concat(settings.endpoints().stream(), furtherEndpoints.stream()).distinct().toList(), memberId);
+                Promotion.ask(
+                        calls,
+                        Stream.concat(preferred.stream(), settings.endpoints().stream())
+                                .distinct()
+                                .toList(),
+                        memberId);
                 return memberId;
             }
         });

@@ -156,6 +156,12 @@ final class HttpTransport implements PeerTransport {
         return peer == null ? 0 : peer.activeSince();
     }
 
+    @Override
+    public boolean isReachedBy(long id) {
+        RemotePeer peer = table.find(id);
+        return peer != null && peer.readsOurStream();
+    }
+
     /** How many streams a member reads from this one: 0 to 2. */
     int streamsTo(long id) {
         RemotePeer peer = table.find(id);

@@ -131,6 +131,10 @@ final class RemotePeer {
         return meters;
     }
 
+    boolean readsOurStream() {
+        return others.isAttached();
+    }
+
     long activeSince() {
         return status.activeSince();
     }

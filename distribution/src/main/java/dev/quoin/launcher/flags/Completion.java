@@ -63,7 +63,8 @@ final class Completion {
         }
         boolean discovered = !settings.text("discovery").isEmpty()
                 || !settings.text("discovery-srv").isEmpty()
-                || !settings.list("discovery-endpoints").isEmpty() || settings.joins();
+                || !settings.list("discovery-endpoints").isEmpty()
+                || settings.joins();
         if (discovered && !settings.isExplicit("initial-cluster")) {
             settings.clear("initial-cluster");
         }

@@ -34,6 +34,9 @@ public final class JoinSettings {
 
     /** Returns the client URLs in {@code --join}. */
     public List<String> endpoints() {
-        return Stream.of(get("join").split(",", -1)).map(String::strip).filter(url -> !url.isEmpty()).toList();
+        return Stream.of(get("join").split(",", -1))
+                .map(String::strip)
+                .filter(url -> !url.isEmpty())
+                .toList();
     }
 }

@@ -34,6 +34,6 @@ public interface Joining {
      */
     CompletableFuture<String> add(JoinSettings settings, String name, List<String> peerUrls, PeerCheck peers);
 
-    /** Asks once for a learner's promotion, at the settings' endpoints and then at further ones. */
-    CompletableFuture<Void> promote(JoinSettings settings, long memberId, List<String> furtherEndpoints);
+    /** Asks once for a learner's promotion, at the preferred endpoints and then at those of the settings. */
+    CompletableFuture<Void> promote(JoinSettings settings, long memberId, List<String> preferred);
 }

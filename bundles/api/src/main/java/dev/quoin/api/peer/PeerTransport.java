@@ -64,6 +64,11 @@ public interface PeerTransport extends AutoCloseable {
      */
     long activeSince(long id);
 
+    /** Returns whether a peer has a connection open to this member's peer URL. A peer can be active without one. */
+    default boolean isReachedBy(long id) {
+        return activeSince(id) != 0;
+    }
+
     /** Closes all connections, and blocks for at most 2 seconds. Further calls do nothing. */
     @Override
     void close();

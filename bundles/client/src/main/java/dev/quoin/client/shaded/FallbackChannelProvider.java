@@ -24,16 +24,24 @@ public final class FallbackChannelProvider extends ManagedChannelProvider {
 
     @Override
     protected int priority() {
-        return isNettyMismatched() && find("io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder").isEmpty() ? ABOVE_NETTY : 0;
+        return isNettyMismatched()
+                        && find("io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder")
+                                .isEmpty()
+                ? ABOVE_NETTY
+                : 0;
     }
 
     /** The client brings grpc-netty, which fails at its first call if the application has chosen an older Netty or another gRPC. */
     private static boolean isNettyMismatched() {
         Optional<Class<?>> transport = find("io.grpc.netty.NegotiationType");
         String api = ManagedChannelBuilder.class.getPackage().getImplementationVersion();
-        boolean otherGrpc = transport.map(type -> type.getPackage().getImplementationVersion()).filter(version -> api != null && !version.equals(api)).isPresent();
+        boolean otherGrpc = transport
+                .map(type -> type.getPackage().getImplementationVersion())
+                .filter(version -> api != null && !version.equals(api))
+                .isPresent();
         // This class moved from gRPC into Netty 4.2.
-        boolean olderNetty = find("io.grpc.netty.NettyAdaptiveCumulator").isEmpty() && find("io.netty.handler.codec.AdaptiveCumulator").isEmpty();
+        boolean olderNetty = find("io.grpc.netty.NettyAdaptiveCumulator").isEmpty()
+                && find("io.netty.handler.codec.AdaptiveCumulator").isEmpty();
         return transport.isPresent() && (otherGrpc || olderNetty);
     }
 

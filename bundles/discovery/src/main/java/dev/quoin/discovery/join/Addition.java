@@ -72,7 +72,7 @@ public final class Addition {
             Optional<View> view = look();
             try {
                 if (view.isPresent() && advance(view.get(), peers)) {
-                    return self.initialCluster(view.get().members());
+                    return self.initialCluster(view.get().members(), self::isAwaitedAs);
                 }
             } catch (StatusRuntimeException e) {
                 requireTemporary(e);
@@ -95,26 +95,38 @@ public final class Addition {
                 Collections.rotate(endpoints, -1);
             }
         }
-        waitFor("no endpoint is a voting member with a quorum (" + String.join("; ", failures)
-                + "). The first member of a new cluster must start without --join");
+        waitFor(
+                "no endpoint is a voting member with a quorum (" + String.join("; ", failures)
+                        + "). If the cluster has ever run, keep --join and restore its quorum: without --join this member would found another cluster");
         return Optional.empty();
     }
 
     private View lookAt(String endpoint) throws DiscoveryException, InterruptedException {
         StatusResponse status = status(endpoint);
         if (status.getVersion().matches("3\\.[0-3]\\..*")) {
-            throw failure(endpoint + " is etcd " + status.getVersion() + ", which has no learners; use etcdctl member add");
+            throw failure(
+                    endpoint + " is etcd " + status.getVersion() + ", which has no learners; use etcdctl member add");
         }
         try {
             // etcd 3.4 lists the members from its own state, which a linearizable read brings up to date.
-            calls.call(endpoint, KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(Keys.of("health")).setCountOnly(true).build());
+            calls.call(
+                    endpoint,
+                    KVGrpc.getRangeMethod(),
+                    RangeRequest.newBuilder()
+                            .setKey(Keys.of("health"))
+                            .setCountOnly(true)
+                            .build());
         } catch (StatusRuntimeException e) {
             if (Refusals.isOutage(e)) {
                 throw e;
             }
         }
-        MemberListRequest list = MemberListRequest.newBuilder().setLinearizable(true).build();
-        return new View(endpoint, status.getLeader(), calls.call(endpoint, ClusterGrpc.getMemberListMethod(), list).getMembersList());
+        MemberListRequest list =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        return new View(
+                endpoint,
+                status.getLeader(),
+                calls.call(endpoint, ClusterGrpc.getMemberListMethod(), list).getMembersList());
     }
 
     /** Makes the next change, and returns true if none is left. */
@@ -122,19 +134,24 @@ public final class Addition {
         Optional<Member> own = view.members().stream().filter(self::isAwaitedAs).findFirst();
         Optional<Member> predecessor = self.predecessor(view.members());
         if (predecessor.isPresent()) {
-            replace(view, predecessor.get());
+            replace(view, predecessor.get(), peers);
         } else if (own.isPresent()) {
             return passes(view, own.get(), peers);
         } else {
             askedToAdd = true;
-            MemberAddRequest request = MemberAddRequest.newBuilder().addAllPeerURLs(self.peerUrls()).setIsLearner(true).build();
-            Member added = calls.call(view.endpoint(), ClusterGrpc.getMemberAddMethod(), request).getMember();
+            MemberAddRequest request = MemberAddRequest.newBuilder()
+                    .addAllPeerURLs(self.peerUrls())
+                    .setIsLearner(true)
+                    .build();
+            Member added = calls.call(view.endpoint(), ClusterGrpc.getMemberAddMethod(), request)
+                    .getMember();
             LOG.info("added this member to the cluster as the learner {}", Long.toHexString(added.getID()));
         }
         return false;
     }
 
-    private void replace(View view, Member old) throws DiscoveryException, InterruptedException {
+    private void replace(View view, Member old, Joining.PeerCheck peers)
+            throws DiscoveryException, InterruptedException {
         if (!replaces) {
             throw failure(Newcomer.describe(old) + " has this member's name, but the data directory is empty."
                     + " Check --data-dir and --name; if that member's data is lost, set --join-replace");
@@ -143,7 +160,8 @@ public final class Addition {
         if (view.leader() == old.getID() || answers(old)) {
             silentSince.clear();
             waitFor(Newcomer.describe(old) + " is running, and is replaced only when it is down");
-        } else if (calls.seconds() - since >= DOWN_SECONDS) {
+        } else if (calls.seconds() - since >= DOWN_SECONDS && passes(view, old, peers)) {
+            firstFailedCheck = OptionalLong.empty();
             remove(view, old);
         }
     }
@@ -165,9 +183,11 @@ public final class Addition {
         return false;
     }
 
-    private boolean passes(View view, Member own, Joining.PeerCheck peers) throws DiscoveryException, InterruptedException {
+    /** Checks that this member could work with the others in the place of {@code own}. */
+    private boolean passes(View view, Member own, Joining.PeerCheck peers)
+            throws DiscoveryException, InterruptedException {
         try {
-            peers.check(self.initialCluster(view.members()));
+            peers.check(self.initialCluster(view.members(), own::equals));
             return true;
         } catch (DiscoveryException e) {
             firstFailedCheck = OptionalLong.of(firstFailedCheck.orElseGet(calls::seconds));
@@ -175,7 +195,7 @@ public final class Addition {
                 waitFor(String.valueOf(e.getMessage()));
                 return false;
             }
-            if (askedToAdd && own.getIsLearner()) {
+            if (askedToAdd && own.getIsLearner() && self.isAwaitedAs(own)) {
                 // A learner that never starts would keep all others from joining.
                 remove(view, own);
             }
@@ -184,7 +204,10 @@ public final class Addition {
     }
 
     private void remove(View view, Member member) throws InterruptedException {
-        calls.call(view.endpoint(), ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(member.getID()).build());
+        calls.call(
+                view.endpoint(),
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(member.getID()).build());
         LOG.warn("removed {} from the cluster", Newcomer.describe(member));
     }
 
@@ -194,17 +217,22 @@ public final class Addition {
 
     private static String advice(StatusRuntimeException refusal, View view) {
         if (Refusals.text(refusal).contains("too many learner")) {
-            return view.members().stream().filter(Member::getIsLearner)
+            return view.members().stream()
+                    .filter(Member::getIsLearner)
                     .map(learner -> "; " + Newcomer.describe(learner) + " must first be promoted or removed")
                     .collect(Collectors.joining());
         }
-        return Refusals.text(refusal).contains("unhealthy cluster") ? "; if this lasts, start or remove the members that are down" : "";
+        return Refusals.text(refusal).contains("unhealthy cluster")
+                ? "; if this lasts, start or remove the members that are down"
+                : "";
     }
 
     private static void requireTemporary(StatusRuntimeException refusal) throws DiscoveryException {
         if (Refusals.isAuth(refusal)) {
-            throw failure(Refusals.text(refusal) + "; give the credentials of a user with the root role, as with --join-user");
-        } else if (refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT && !Refusals.text(refusal).contains("auth store")) {
+            throw failure(Refusals.text(refusal)
+                    + "; give the credentials of a user with the root role, as with --join-user");
+        } else if (refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+                && !Refusals.text(refusal).contains("auth store")) {
             throw failure(Refusals.text(refusal));
         }
     }

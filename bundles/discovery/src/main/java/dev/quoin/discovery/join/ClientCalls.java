@@ -30,11 +30,13 @@ public final class ClientCalls implements ClusterCalls {
     }
 
     private static boolean hasTlsFiles(JoinSettings settings) {
-        return Stream.of("join-cacert", "join-cert", "join-key").anyMatch(flag -> !settings.get(flag).isEmpty());
+        return Stream.of("join-cacert", "join-cert", "join-key")
+                .anyMatch(flag -> !settings.get(flag).isEmpty());
     }
 
     public static ClientCalls of(JoinSettings settings) throws DiscoveryException {
-        ClientBuilder builder = Client.builder().failoverTimeout(CONNECT_TIMEOUT).requestTimeout(CONNECT_TIMEOUT.multipliedBy(2));
+        ClientBuilder builder =
+                Client.builder().failoverTimeout(CONNECT_TIMEOUT).requestTimeout(CONNECT_TIMEOUT.multipliedBy(2));
         String user = settings.get("join-user");
         String password = settings.get("join-password");
         int colon = password.isEmpty() ? user.indexOf(':') : -1;
@@ -45,11 +47,14 @@ public final class ClientCalls implements ClusterCalls {
         }
         try {
             if (hasTlsFiles(settings)) {
-                builder.tls(ClientTls.fromFiles(file(settings, "join-cacert"), file(settings, "join-cert"), file(settings, "join-key"), false));
+                builder.tls(ClientTls.fromFiles(
+                        file(settings, "join-cacert"), file(settings, "join-cert"), file(settings, "join-key"), false));
             }
             return new ClientCalls(builder);
         } catch (IOException e) {
-            throw new DiscoveryException("cannot join the cluster: " + e.getMessage() + "; check --join-cacert, --join-cert and --join-key", e);
+            throw new DiscoveryException(
+                    "cannot join the cluster: " + e.getMessage() + "; check --join-cacert, --join-cert and --join-key",
+                    e);
         }
     }
 
@@ -58,9 +63,13 @@ public final class ClientCalls implements ClusterCalls {
     }
 
     @Override
-    public <Q extends Message, R> R call(String endpoint, MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+    public <Q extends Message, R> R call(String endpoint, MethodDescriptor<Q, R> method, Q request)
+            throws InterruptedException {
         try {
-            return clients.computeIfAbsent(endpoint, url -> builder.endpoints(url).build()).call(method, request).get();
+            return clients.computeIfAbsent(
+                            endpoint, url -> builder.endpoints(url).build())
+                    .call(method, request)
+                    .get();
         } catch (IllegalArgumentException e) {
             throw Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException();
         } catch (ExecutionException e) {

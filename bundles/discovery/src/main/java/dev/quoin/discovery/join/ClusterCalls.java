@@ -16,12 +16,16 @@ public interface ClusterCalls extends AutoCloseable {
 
     /** Makes one call at one endpoint. A refusal, or a failure to connect, is a {@link StatusRuntimeException}. */
     @CanIgnoreReturnValue
-    <Q extends Message, R> R call(String endpoint, MethodDescriptor<Q, R> method, Q request) throws InterruptedException;
+    <Q extends Message, R> R call(String endpoint, MethodDescriptor<Q, R> method, Q request)
+            throws InterruptedException;
 
     /** Returns whether something accepts TCP connections at a URL. */
     default boolean accepts(String url) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(EtcdUrls.host(url), Integer.parseInt(url.substring(url.lastIndexOf(':') + 1))), (int) CONNECT_TIMEOUT.toMillis());
+            socket.connect(
+                    new InetSocketAddress(
+                            EtcdUrls.host(url), Integer.parseInt(url.substring(url.lastIndexOf(':') + 1))),
+                    (int) CONNECT_TIMEOUT.toMillis());
             return true;
         } catch (IOException | IllegalArgumentException e) {
             return false;

@@ -14,13 +14,20 @@ import java.util.function.BiFunction;
 /** Calls through the application that embeds the member, as {@link dev.quoin.api.join.Joining#TRANSPORT} describes. */
 public record HostCalls(BiFunction<List<String>, byte[], CompletableFuture<byte[]>> transport) implements ClusterCalls {
     @Override
-    public <Q extends Message, R> R call(String endpoint, MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+    public <Q extends Message, R> R call(String endpoint, MethodDescriptor<Q, R> method, Q request)
+            throws InterruptedException {
         try {
-            byte[] response = transport.apply(List.of(endpoint, method.getFullMethodName()), request.toByteArray()).get();
+            byte[] response = transport
+                    .apply(List.of(endpoint, method.getFullMethodName()), request.toByteArray())
+                    .get();
             return method.parseResponse(new ByteArrayInputStream(response));
         } catch (ExecutionException e) {
-            String[] status = String.valueOf(requireNonNull(e.getCause()).getMessage()).split(": ", 2);
-            throw Status.Code.valueOf(status[0]).toStatus().withDescription(status[1]).asRuntimeException();
+            String[] status =
+                    String.valueOf(requireNonNull(e.getCause()).getMessage()).split(": ", 2);
+            throw Status.Code.valueOf(status[0])
+                    .toStatus()
+                    .withDescription(status[1])
+                    .asRuntimeException();
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The joining member, and how it relates to the cluster's members. */
@@ -24,18 +25,23 @@ record Newcomer(String name, List<String> peerUrls) {
 
     /** Returns the member that has the newcomer's name. It throws for the conflicts that a replacement would not resolve. */
     Optional<Member> predecessor(List<Member> members) throws DiscoveryException {
-        List<Member> others = members.stream().filter(member -> !isAwaitedAs(member)).toList();
+        List<Member> others =
+                members.stream().filter(member -> !isAwaitedAs(member)).toList();
         for (Member other : others) {
             if (!other.getName().equals(name) && !Collections.disjoint(other.getPeerURLsList(), peerUrls)) {
-                throw Addition.failure(describe(other) + " has this member's peer URL; choose another URL, or remove that member");
+                throw Addition.failure(
+                        describe(other) + " has this member's peer URL; choose another URL, or remove that member");
             }
         }
         if (peerUrls.stream().allMatch(Newcomer::isLocal)
-                && others.stream().flatMap(other -> other.getPeerURLsList().stream()).noneMatch(Newcomer::isLocal)) {
+                && others.stream()
+                        .flatMap(other -> other.getPeerURLsList().stream())
+                        .noneMatch(Newcomer::isLocal)) {
             throw Addition.failure("the other members cannot reach " + String.join(",", peerUrls)
                     + "; set --initial-advertise-peer-urls and --listen-peer-urls to this machine's address");
         }
-        List<Member> named = others.stream().filter(other -> other.getName().equals(name)).toList();
+        List<Member> named =
+                others.stream().filter(other -> other.getName().equals(name)).toList();
         if (named.size() > 1) {
             throw Addition.failure("it has several members named " + name + "; choose another name");
         }
@@ -47,10 +53,10 @@ record Newcomer(String name, List<String> peerUrls) {
     }
 
     /** Formats {@code --initial-cluster}. The others go by their IDs, because their names may be empty or equal. */
-    String initialCluster(List<Member> members) {
+    String initialCluster(List<Member> members, Predicate<Member> own) {
         return members.stream()
                 .flatMap(member -> member.getPeerURLsList().stream()
-                        .map(url -> (isAwaitedAs(member) ? name : Long.toHexString(member.getID())) + "=" + url))
+                        .map(url -> (own.test(member) ? name : Long.toHexString(member.getID())) + "=" + url))
                 .collect(Collectors.joining(","));
     }
 

@@ -12,11 +12,15 @@ public final class Promotion {
     private Promotion() {}
 
     /** Tries each endpoint once, because a follower of etcd 3.4 forwards the request without the caller's token. */
-    public static void ask(ClusterCalls calls, List<String> endpoints, long id) throws DiscoveryException, InterruptedException {
+    public static void ask(ClusterCalls calls, List<String> endpoints, long id)
+            throws DiscoveryException, InterruptedException {
         List<String> failures = new ArrayList<>();
         for (String endpoint : endpoints) {
             try {
-                calls.call(endpoint, ClusterGrpc.getMemberPromoteMethod(), MemberPromoteRequest.newBuilder().setID(id).build());
+                calls.call(
+                        endpoint,
+                        ClusterGrpc.getMemberPromoteMethod(),
+                        MemberPromoteRequest.newBuilder().setID(id).build());
                 return;
             } catch (StatusRuntimeException e) {
                 if (Refusals.text(e).endsWith("can only promote a learner member")) {

@@ -10,7 +10,8 @@ final class Refusals {
 
     /** Returns whether the credentials are wrong or lack the root role. etcd 3.4 reports some of these errors as UNKNOWN. */
     static boolean isAuth(StatusRuntimeException failure) {
-        return Stream.of("permission denied", "user name is empty", "user name not found", "authentication failed").anyMatch(text(failure)::contains);
+        return Stream.of("permission denied", "user name is empty", "user name not found", "authentication failed")
+                .anyMatch(text(failure)::contains);
     }
 
     /** Returns whether the member gave no answer, or cannot serve now. */
@@ -23,7 +24,9 @@ final class Refusals {
 
     static String text(StatusRuntimeException failure) {
         Throwable cause = failure.getCause();
-        return Objects.requireNonNullElse(failure.getStatus().getDescription(), failure.getStatus().getCode().name())
+        return Objects.requireNonNullElse(
+                        failure.getStatus().getDescription(),
+                        failure.getStatus().getCode().name())
                 + (cause == null ? "" : ": " + cause.getMessage());
     }
 }

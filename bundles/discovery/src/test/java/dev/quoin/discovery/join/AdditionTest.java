@@ -24,7 +24,8 @@ class AdditionTest {
     private Joining.PeerCheck peers = members -> {};
 
     private String join(String name, String url, boolean replace) throws DiscoveryException, InterruptedException {
-        JoinSettings settings = JoinSettings.of(Map.of("join", "http://gone:2379, http://m2:2379", "join-replace", replace));
+        JoinSettings settings =
+                JoinSettings.of(Map.of("join", "http://gone:2379, http://m2:2379", "join-replace", replace));
         return new Addition(cluster, settings, name, List.of(url)).run(peers);
     }
 
@@ -105,10 +106,12 @@ class AdditionTest {
     }
 
     @Test
-    void aLearnerThatCannotReachItsPeersIsTakenBack() {
+    void aLearnerThatCannotReachItsPeersReplacesNobodyAndIsTakenBack() {
         peers = members -> {
             throw new DiscoveryException("bad certificate");
         };
+        cluster.silent.addAll(M3);
+        assertThatThrownBy(() -> join("m3", NEW, true)).hasMessageContaining("bad certificate");
         assertThatThrownBy(() -> join("new", NEW, false)).hasMessageContaining("bad certificate");
         assertThat(cluster.changes).containsExactly("add " + NEW, "remove " + NEW);
     }

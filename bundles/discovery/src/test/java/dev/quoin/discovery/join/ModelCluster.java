@@ -47,7 +47,10 @@ final class ModelCluster implements ClusterCalls {
 
     ModelCluster() {
         for (String name : List.of("m1", "m2", "m3")) {
-            add(Member.newBuilder().setName(name).addPeerURLs("http://" + name + ":2380").addClientURLs("http://" + name + ":2379"));
+            add(Member.newBuilder()
+                    .setName(name)
+                    .addPeerURLs("http://" + name + ":2380")
+                    .addClientURLs("http://" + name + ":2379"));
         }
     }
 
@@ -61,7 +64,8 @@ final class ModelCluster implements ClusterCalls {
         aroundCalls.run();
         Member asked = members.values().stream()
                 .filter(member -> member.getClientURLsList().contains(endpoint) && accepts(endpoint))
-                .findAny().orElseThrow(Status.UNAVAILABLE::asRuntimeException);
+                .findAny()
+                .orElseThrow(Status.UNAVAILABLE::asRuntimeException);
         Message.Builder response = answer(asked, request);
         aroundCalls.run();
         return method.parseResponse(response.build().toByteString().newInput());
@@ -69,7 +73,10 @@ final class ModelCluster implements ClusterCalls {
 
     private Message.Builder answer(Member asked, Message request) {
         if (request instanceof StatusRequest) {
-            return StatusResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setMemberId(asked.getID())).setLeader(1).setVersion(version);
+            return StatusResponse.newBuilder()
+                    .setHeader(ResponseHeader.newBuilder().setMemberId(asked.getID()))
+                    .setLeader(1)
+                    .setVersion(version);
         } else if (request instanceof MemberListRequest) {
             return MemberListResponse.newBuilder().addAllMembers(members.values());
         } else if (!hasQuorum) {
@@ -80,10 +87,13 @@ final class ModelCluster implements ClusterCalls {
         } else if (request instanceof MemberAddRequest addition) {
             assertThat(addition.getIsLearner()).isTrue();
             if (members.values().stream().anyMatch(Member::getIsLearner)) {
-                throw Status.FAILED_PRECONDITION.withDescription("etcdserver: too many learner members in cluster").asRuntimeException();
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("etcdserver: too many learner members in cluster")
+                        .asRuntimeException();
             }
             changes.add("add " + addition.getPeerURLs(0));
-            return MemberAddResponse.newBuilder().setMember(add(Member.newBuilder().setIsLearner(true).addAllPeerURLs(addition.getPeerURLsList())));
+            return MemberAddResponse.newBuilder()
+                    .setMember(add(Member.newBuilder().setIsLearner(true).addAllPeerURLs(addition.getPeerURLsList())));
         }
         return RangeResponse.newBuilder();
     }

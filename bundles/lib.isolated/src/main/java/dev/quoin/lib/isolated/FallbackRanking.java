@@ -22,14 +22,21 @@ final class FallbackRanking implements BundleActivator, ResolverHook {
 
     @Override
     public void filterMatches(BundleRequirement requirement, Collection<BundleCapability> candidates) {
-        if (!requirement.getNamespace().equals(BundleRevision.PACKAGE_NAMESPACE) || candidates.stream().noneMatch(FallbackRanking::isFallback)) {
+        if (!requirement.getNamespace().equals(BundleRevision.PACKAGE_NAMESPACE)
+                || candidates.stream().noneMatch(FallbackRanking::isFallback)) {
             return;
         }
         BundleRevision importer = requirement.getRevision();
-        boolean mandatory = requirement.getDirectives().getOrDefault(Constants.RESOLUTION_DIRECTIVE, Constants.RESOLUTION_MANDATORY).equals(Constants.RESOLUTION_MANDATORY);
-        boolean needed = candidates.stream().allMatch(FallbackRanking::isFallback) && (mandatory || imports(importer, "dev.quoin."));
+        boolean mandatory = requirement
+                .getDirectives()
+                .getOrDefault(Constants.RESOLUTION_DIRECTIVE, Constants.RESOLUTION_MANDATORY)
+                .equals(Constants.RESOLUTION_MANDATORY);
+        boolean needed = candidates.stream().allMatch(FallbackRanking::isFallback)
+                && (mandatory || imports(importer, "dev.quoin."));
         // Quoin's gRPC stubs return the futures of Quoin's Guava, which excludes any other Guava.
-        boolean forStubs = names(requirement, "com.google.common.") && imports(importer, "io.grpc.stub") && imports(importer, "dev.quoin.");
+        boolean forStubs = names(requirement, "com.google.common.")
+                && imports(importer, "io.grpc.stub")
+                && imports(importer, "dev.quoin.");
         if (!needed && !forStubs) {
             candidates.removeIf(FallbackRanking::isFallback);
         }
@@ -40,11 +47,15 @@ final class FallbackRanking implements BundleActivator, ResolverHook {
     }
 
     private static boolean imports(BundleRevision bundle, String prefix) {
-        return bundle.getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE).stream().anyMatch(requirement -> names(requirement, prefix));
+        return bundle.getDeclaredRequirements(BundleRevision.PACKAGE_NAMESPACE).stream()
+                .anyMatch(requirement -> names(requirement, prefix));
     }
 
     private static boolean names(BundleRequirement requirement, String prefix) {
-        return requirement.getDirectives().getOrDefault(Constants.FILTER_DIRECTIVE, "").contains(BundleRevision.PACKAGE_NAMESPACE + "=" + prefix);
+        return requirement
+                .getDirectives()
+                .getOrDefault(Constants.FILTER_DIRECTIVE, "")
+                .contains(BundleRevision.PACKAGE_NAMESPACE + "=" + prefix);
     }
 
     @Override

@@ -84,8 +84,8 @@ public record Booted(
 
     /** The version of the cluster: as the directory has it, or else of the one that is being joined. */
     public Optional<Version> clusterVersion() throws IOException {
-        return VersionState.storedVersion(store)
-                .or(() -> Optional.ofNullable(remote).flatMap(RemoteCluster::version));
+        Optional<Version> stored = VersionState.storedVersion(store);
+ return stored.isPresent() ? stored : stateFile.joinedVersion().flatMap(Version::parse);
     }
 
     /** The release asked for, or else that of the {@link #clusterVersion}, or else 3.5. */

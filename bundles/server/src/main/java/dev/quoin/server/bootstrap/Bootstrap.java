@@ -17,6 +17,7 @@ import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
+import dev.quoin.server.membership.Version;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.Closeable;
 import java.io.IOException;
@@ -155,8 +156,8 @@ public final class Bootstrap {
         ClusterMember self = cluster.members().stream()
                 .filter(member -> SameUrls.same(member.peerUrls(), ownUrls))
                 .findFirst()
-                .orElseThrow(() -> new BootException(
-                        "error validating peerURLs " + cluster + ": no member has " + ownUrls));
+                .orElseThrow(
+                        () -> new BootException("error validating peerURLs " + cluster + ": no member has " + ownUrls));
         return begin(self.id(), cluster.id(), List.of(), cluster);
     }
 
@@ -164,6 +165,8 @@ public final class Bootstrap {
     private Booted begin(
             long memberId, long clusterId, List<BootstrapPeer> initialPeers, @Nullable RemoteCluster joined)
             throws IOException {
+        stateFile.setJoinedVersion(
+                joined == null ? null : joined.version().map(Version::toString).orElse(null));
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
             stateFile.update(state -> state.withEarlierReleaseUpTo(0));

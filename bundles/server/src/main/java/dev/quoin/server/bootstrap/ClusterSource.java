@@ -75,13 +75,16 @@ final class ClusterSource {
             poll(new CompletableFuture<>());
         }
         AtomicReference<RemoteCluster> found = new AtomicReference<>();
-        var unused = await(service(source::joining, "--join").add(source.joinSettings(), options.name(), options.advertisePeerUrls(), members -> {
-            try {
-                found.set(lookup.join(InitialCluster.joining(options.name(), members, options.advertisePeerUrls()), options.requestedRelease()));
-            } catch (BootException e) {
-                throw new DiscoveryException(String.valueOf(e.getMessage()), e);
-            }
-        }));
+        var unused = await(service(source::joining, "--join")
+                .add(source.joinSettings(), options.name(), options.advertisePeerUrls(), members -> {
+                    try {
+                        found.set(lookup.join(
+                                InitialCluster.joining(options.name(), members, options.advertisePeerUrls()),
+                                options.requestedRelease()));
+                    } catch (BootException e) {
+                        throw new DiscoveryException(String.valueOf(e.getMessage()), e);
+                    }
+                }));
         return requireNonNull(found.get());
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +36,7 @@ public final class StateFile {
     private static final int BYTES_MAX = 8 << 10;
     private static final String STATE = "state";
     private static final String FENCED = "fenced";
+    private static final String JOINED = "joined";
     private static final String OWED = "owed";
     private static final String REBUILT = "rebuilt";
     private static final String UPGRADED = "upgraded";
@@ -113,9 +115,21 @@ public final class StateFile {
         return state;
     }
 
+    /** Records the version of the cluster that a new member joins, or null if it founds one. The store has it only after catching up. */
+    public synchronized void setJoinedVersion(@Nullable String version) throws IOException {
+        if (version != null || disk.exists(path(JOINED))) {
+            set(JOINED, version == null ? null : version + "\n");
+            disk.syncDirectory(directory.snap());
+        }
+    }
+
+    public synchronized Optional<String> joinedVersion() throws IOException {
+        return Optional.ofNullable(text(JOINED)).map(String::strip);
+    }
+
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
-        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT)) {
+        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED)) {
             set(name, null);
         }
     }

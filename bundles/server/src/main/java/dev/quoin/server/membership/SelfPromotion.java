@@ -29,7 +29,8 @@ public final class SelfPromotion {
 
     /** Begins an attempt if one is due, and returns whether the member has still to become a voter. */
     public synchronized boolean step(long self, List<ClusterMember> members, LongPredicate reachable) {
-        List<ClusterMember> voters = members.stream().filter(member -> !member.learner()).toList();
+        List<ClusterMember> voters =
+                members.stream().filter(member -> !member.learner()).toList();
         if (voters.stream().anyMatch(voter -> voter.id() == self)) {
             if (attempt != null) {
                 LOG.info("this member has joined the cluster as a voting member");
@@ -37,15 +38,20 @@ public final class SelfPromotion {
             cancel();
             return false;
         }
-        List<ClusterMember> up = voters.stream().filter(voter -> reachable.test(voter.id())).toList();
+        List<ClusterMember> up =
+                voters.stream().filter(voter -> reachable.test(voter.id())).toList();
         // The others must be a quorum without this member, which a single voter cannot be.
         if (up.size() < Math.min(voters.size(), (voters.size() + 1) / 2 + 1)) {
-            obstacle = "only " + up.size() + " of " + voters.size() + " voting members are up; start or remove the others";
+            obstacle = "only " + up.size() + " of " + voters.size()
+                    + " voting members connect to this one; check that they are up, and can reach its --initial-advertise-peer-urls";
         } else if (steps % RETRY_STEPS == 0 && (attempt == null || attempt.isDone())) {
-            attempt = ask.apply(self, up.stream().flatMap(voter -> voter.clientUrls().stream()).toList());
+            attempt = ask.apply(
+                    self,
+                    up.stream().flatMap(voter -> voter.clientUrls().stream()).toList());
             var unused = attempt.whenComplete((done, failure) -> {
                 if (failure != null) {
-                    obstacle = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+                    obstacle = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure)
+                            .getMessage());
                 }
             });
         }

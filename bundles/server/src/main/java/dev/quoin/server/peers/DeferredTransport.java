@@ -58,6 +58,11 @@ final class DeferredTransport implements PeerTransport {
     }
 
     @Override
+    public boolean isReachedBy(long id) {
+        return open.isReachedBy(id);
+    }
+
+    @Override
     public void close() {
         open.close();
     }

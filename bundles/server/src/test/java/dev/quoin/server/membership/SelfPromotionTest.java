@@ -30,7 +30,8 @@ class SelfPromotionTest {
     @CsvSource({"1, 1, 1", "2, 2, 1", "3, 2, 0", "3, 3, 1", "4, 3, 1", "5, 3, 0", "5, 4, 1"})
     void asksOnlyWhileTheQuorumWouldNotDependOnIt(int voters, int up, int asked) {
         for (int i = 0; i < 30; i++) {
-            assertThat(promotion.step(SELF, members(voters, true), id -> id <= up)).isTrue();
+            assertThat(promotion.step(SELF, members(voters, true), id -> id <= up))
+                    .isTrue();
         }
         assertThat(attempts).hasSize(asked);
     }

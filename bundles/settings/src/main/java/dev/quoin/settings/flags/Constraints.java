@@ -39,7 +39,8 @@ public final class Constraints {
         ways += settings.text("discovery").isEmpty() ? 0 : 1;
         ways += settings.list("discovery-endpoints").isEmpty() ? 0 : 1;
         if (settings.joins() && ways > 0) {
-            throw new FlagValueException("--join takes the members from a running cluster; remove --initial-cluster and the discovery flags");
+            throw new FlagValueException(
+                    "--join takes the members from a running cluster; remove --initial-cluster and the discovery flags");
         }
         if (ways > 1) {
             throw new FlagValueException(

@@ -53,19 +53,32 @@ final class Departure {
     }
 
     private void attempt() {
-        StatusResponse status = own.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()).join();
+        StatusResponse status = own.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                .join();
         long id = status.getHeader().getMemberId();
         if (status.getLeader() == id) {
             // The last other voter might never learn that its leader's removal is committed.
-            List<Member> heirs = own.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).join()
-                    .getMembersList().stream().filter(member -> member.getID() != id && !member.getIsLearner()).toList();
+            List<Member> heirs = own
+                    .call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                    .join()
+                    .getMembersList()
+                    .stream()
+                    .filter(member -> member.getID() != id && !member.getIsLearner())
+                    .toList();
             if (heirs.isEmpty()) {
                 throw refusal("it is the only voting member; close it instead");
             }
             long heir = heirs.get(transfers++ % heirs.size()).getID();
-            own.call(MaintenanceGrpc.getMoveLeaderMethod(), MoveLeaderRequest.newBuilder().setTargetID(heir).build()).join();
+            own.call(
+                            MaintenanceGrpc.getMoveLeaderMethod(),
+                            MoveLeaderRequest.newBuilder().setTargetID(heir).build())
+                    .join();
         }
-        (status.getIsLearner() ? cluster : own).call(ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(id).build()).join();
+        (status.getIsLearner() ? cluster : own)
+                .call(
+                        ClusterGrpc.getMemberRemoveMethod(),
+                        MemberRemoveRequest.newBuilder().setID(id).build())
+                .join();
     }
 
     private static MemberException refusal(String reason) {

@@ -31,9 +31,14 @@ public final class EmbeddedMember implements AutoCloseable {
     private @Nullable Client client;
     private boolean closed;
 
-    EmbeddedMember(Lifecycle lifecycle, ClientUrls urls, Consumer<ClientBuilder> clientSettings, Function<List<String>, Client> membershipClients, List<String> joinEndpoints) {
- this.membershipClients = membershipClients;
- this.joinEndpoints = joinEndpoints;
+    EmbeddedMember(
+            Lifecycle lifecycle,
+            ClientUrls urls,
+            Consumer<ClientBuilder> clientSettings,
+            Function<List<String>, Client> membershipClients,
+            List<String> joinEndpoints) {
+        this.membershipClients = membershipClients;
+        this.joinEndpoints = joinEndpoints;
         this.lifecycle = lifecycle;
         this.urls = urls;
         this.clientSettings = clientSettings;

@@ -41,7 +41,10 @@ final class JoinTransport implements BiFunction<List<String>, byte[], Completabl
     Client open(List<String> endpoints) {
         ClientBuilder builder = Client.builder().proxyVariables(Map.of());
         settings.accept(builder);
-        return builder.endpoints(endpoints).failoverTimeout(CONNECT_TIMEOUT).requestTimeout(CONNECT_TIMEOUT.multipliedBy(2)).build();
+        return builder.endpoints(endpoints)
+                .failoverTimeout(CONNECT_TIMEOUT)
+                .requestTimeout(CONNECT_TIMEOUT.multipliedBy(2))
+                .build();
     }
 
     /** The call has a thread of its own, because the client's threads would inherit the member's class loader. */
@@ -54,8 +57,8 @@ final class JoinTransport implements BiFunction<List<String>, byte[], Completabl
             } catch (CompletionException e) {
                 Status status = Status.fromThrowable(e);
                 Throwable cause = status.getCause();
-                return response.completeExceptionally(new IOException(
-                        status.getCode() + ": " + status.getDescription() + (cause == null ? "" : ": " + cause.getMessage())));
+                return response.completeExceptionally(new IOException(status.getCode() + ": " + status.getDescription()
+                        + (cause == null ? "" : ": " + cause.getMessage())));
             } catch (Throwable e) {
                 return response.completeExceptionally(new IOException(Status.Code.INVALID_ARGUMENT + ": " + e));
             }
@@ -68,11 +71,16 @@ final class JoinTransport implements BiFunction<List<String>, byte[], Completabl
         if (closed) {
             client.close();
         }
-        return method.streamResponse(client.call(method, method.parseRequest(new ByteArrayInputStream(request))).join()).readAllBytes();
+        return method.streamResponse(client.call(method, method.parseRequest(new ByteArrayInputStream(request)))
+                        .join())
+                .readAllBytes();
     }
 
     private static MethodDescriptor<?, ?> method(String name) {
-        return Stream.of(ClusterGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor(), KVGrpc.getServiceDescriptor())
+        return Stream.of(
+                        ClusterGrpc.getServiceDescriptor(),
+                        MaintenanceGrpc.getServiceDescriptor(),
+                        KVGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(method -> method.getFullMethodName().equals(name))
                 .findFirst()

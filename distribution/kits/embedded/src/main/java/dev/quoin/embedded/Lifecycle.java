@@ -61,7 +61,9 @@ final class Lifecycle {
 
     /** Waits uninterruptibly, and returns whether the member was removed. It throws if the member has ended for another reason. */
     boolean awaitRemoval(Duration limit) {
-        if (!ending.thenApply(reason -> true).completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS).join()) {
+        if (!ending.thenApply(reason -> true)
+                .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .join()) {
             return false;
         } else if (ending.join().filter(MemberException::isRemoved).isEmpty()) {
             throw new MemberException("the member has stopped, and only a running member can leave its cluster", false);

@@ -295,7 +295,9 @@ public final class MemberBuilder {
                     new ClientUrls(launched.values("listen-client-urls"), launched.values("advertise-client-urls"));
             JoinTransport transport = new JoinTransport(clientSettings.andThen(membershipSettings), host);
             launched.joinThrough(transport);
-            List<String> joined = launched.values("join").stream().filter(url -> !url.isBlank()).toList();
+            List<String> joined = launched.values("join").stream()
+                    .filter(url -> !url.isBlank())
+                    .toList();
             Lifecycle lifecycle = Lifecycle.start(installation, launched, host, transport::close);
             return new EmbeddedMember(lifecycle, urls, clientSettings, transport::open, joined);
         } catch (Exception e) {

@@ -64,8 +64,12 @@ class JoinTest {
 
     private static List<String> names(Client client) throws Exception {
         await(client.get("k"));
-        return await(client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())).getMembersList().stream()
-                .map(member -> member.getName() + (member.getIsLearner() ? " (learner)" : "")).sorted().toList();
+        return await(client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()))
+                .getMembersList()
+                .stream()
+                .map(member -> member.getName() + (member.getIsLearner() ? " (learner)" : ""))
+                .sorted()
+                .toList();
     }
 
     private static String secureUrl() {
@@ -75,9 +79,16 @@ class JoinTest {
     /** Starts an etcd whose plain client port is only for the test's own commands. */
     private Server securedEtcd(LoopbackCertificate clients, LoopbackCertificate peers, String url) throws IOException {
         SystemEtcd.assumeInstalled();
-        Server etcd = closedLater(Server.of(Server.Kind.ETCD, directory.resolve("etcd")).named("etcd").peerUrl(secureUrl()));
-        etcd.flags(clients.flags("")).flags(peers.flags("peer-"))
-                .flags("--listen-client-urls=" + etcd.endpoint() + "," + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4").start();
+        Server etcd = closedLater(Server.of(Server.Kind.ETCD, directory.resolve("etcd"))
+                .named("etcd")
+                .peerUrl(secureUrl()));
+        etcd.flags(clients.flags(""))
+                .flags(peers.flags("peer-"))
+                .flags(
+                        "--listen-client-urls=" + etcd.endpoint() + "," + url,
+                        "--advertise-client-urls=" + url,
+                        "--bcrypt-cost=4")
+                .start();
         etcd.print("put", "k", "v");
         etcd.print("user", "add", "root:ripe-plum");
         etcd.print("auth", "enable");
@@ -91,9 +102,14 @@ class JoinTest {
         ClientTls tls = ClientTls.fromFiles(clients.certificate(), clients.certificate(), clients.key(), false);
         String url = secureUrl();
         Server etcd = securedEtcd(clients, peers, url);
-        EmbeddedMember member = ready(host.smallMember("a").features("auth")
-                .clientUrls(secureUrl()).flags(clients.flags("")).peerUrls(secureUrl()).flags(peers.flags("peer-"))
-                .client(client -> client.tls(tls).failoverTimeout(Await.LIMIT).credentials("root", "ripe-plum")).join(url));
+        EmbeddedMember member = ready(host.smallMember("a")
+                .features("auth")
+                .clientUrls(secureUrl())
+                .flags(clients.flags(""))
+                .peerUrls(secureUrl())
+                .flags(peers.flags("peer-"))
+                .client(client -> client.tls(tls).failoverTimeout(Await.LIMIT).credentials("root", "ripe-plum"))
+                .join(url));
         assertThat(Host.value(member, "k")).isEqualTo("v");
         assertThat(names(member.client())).containsExactly("a", "etcd");
 
@@ -112,9 +128,18 @@ class JoinTest {
         Server etcd = securedEtcd(clients, peers, url);
         String own = Host.freeUrl();
         String peer = secureUrl();
-        ProcessBuilder command = new ProcessBuilder("../../target/quoin/bin/etcd", "--name=a", "--data-dir=" + directory.resolve("a"),
-                "--listen-client-urls=" + own, "--advertise-client-urls=" + own, "--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
-                "--join=" + own + "," + url, "--join-cacert=" + clients.certificate(), "--join-cert=" + clients.certificate(), "--join-key=" + clients.key());
+        ProcessBuilder command = new ProcessBuilder(
+                "../../target/quoin/bin/etcd",
+                "--name=a",
+                "--data-dir=" + directory.resolve("a"),
+                "--listen-client-urls=" + own,
+                "--advertise-client-urls=" + own,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--join=" + own + "," + url,
+                "--join-cacert=" + clients.certificate(),
+                "--join-cert=" + clients.certificate(),
+                "--join-key=" + clients.key());
         command.command().addAll(List.of(peers.flags("peer-")));
         Program refused = closedLater(Program.start(command, directory.resolve("refused.log")));
         assertThat(refused.awaitExit()).isNotZero();
@@ -130,6 +155,7 @@ class JoinTest {
         member.await("its promotion", () -> Http.succeeds(own + "/readyz"));
         etcd.print("put", "k", "w", "--user=root:ripe-plum");
         assertThat(etcd.print("member", "list").lines()).hasSize(2).allMatch(line -> line.endsWith("false"));
+        assertThat(Http.get(own + "/version")).contains("\"etcdserver\":\"3.4");
         assertThat(member.wholeLog()).contains("ETCD_JOIN_USER").doesNotContain("ripe-plum");
     }
 
@@ -140,7 +166,8 @@ class JoinTest {
         MemberBuilder third = host.smallMember("c").join(url);
         EmbeddedMember b = closedLater(host.smallMember("b").join(url).start());
         EmbeddedMember c = closedLater(third.start());
-        Await.until("the wait for a cluster", () -> host.log().stream().anyMatch(line -> line.contains("waiting to join")));
+        Await.until(
+                "the wait for a cluster", () -> host.log().stream().anyMatch(line -> line.contains("waiting to join")));
         assertThat(directory.resolve("b/member/wal")).doesNotExist();
         EmbeddedMember a = ready(host.smallMember("a").clientUrls(url));
         await(CompletableFuture.allOf(b.ready(), c.ready()));
@@ -164,8 +191,37 @@ class JoinTest {
     }
 
     @Test
+    @Tag("long")
+    void aMemberThatNobodyCanReachStaysALearnerAndCanLeave() throws Exception {
+        Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
+        EmbeddedMember member = closedLater(host.smallMember("a")
+                .flags("--listen-peer-urls=" + Host.freeUrl())
+                .join(etcd.endpoint())
+                .start());
+        Await.until(
+                "the warning",
+                () -> host.log().stream()
+                        .anyMatch(line -> line.contains("can reach its --initial-advertise-peer-urls")));
+        assertThat(member.ready()).isNotDone();
+        member.leave();
+        assertThat(etcd.print("member", "list")).hasLineCount(1);
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberKeepsItsClustersLevelIfItRestartsBeforeItsStoreHasIt() throws Exception {
+        Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
+        MemberBuilder builder = host.smallMember("a").join(etcd.endpoint());
+        ready(builder).close();
+        // The memory engine starts empty, and has no checkpoint after a crash.
+        Program.output("sh", "-c", "rm -f \"$0\"/*.snap*", directory.resolve("a/member/snap"));
+        assertThat(Host.get(ready(builder), "/version")).contains("\"etcdserver\":\"3.4");
+    }
+
+    @Test
     void settingsThatCouldFoundAClusterAreRefused() {
         assertThatThrownBy(() -> host.member("a").join("")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(host.member("a").join(Host.freeUrl()).initialCluster("a=" + Host.freeUrl())::start).hasMessageContaining("remove --initial-cluster");
+        assertThatThrownBy(host.member("a").join(Host.freeUrl()).initialCluster("a=" + Host.freeUrl())::start)
+                .hasMessageContaining("remove --initial-cluster");
     }
 }

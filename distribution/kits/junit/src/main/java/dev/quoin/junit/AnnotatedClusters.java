@@ -64,21 +64,28 @@ final class AnnotatedClusters {
 
     /** Returns the running cluster that a class or method shares with others, or empty if it shares none. */
     static synchronized Optional<Cluster> shared(AnnotatedElement test) {
-        return annotation(test).flatMap(asked -> asked.shared()
-                ? Optional.of(running(asked, asked))
-                : springBase(test).filter(SHARED::containsKey).map(base -> running(base, asked)));
+        return annotation(test)
+                .flatMap(asked -> asked.shared()
+                        ? Optional.of(running(asked, asked))
+                        : springBase(test).filter(SHARED::containsKey).map(base -> running(base, asked)));
     }
 
     /** As {@link #shared}, but the Spring tests of one base class begin to share the cluster that is running. */
     static synchronized Optional<Cluster> share(Class<?> test) {
-        springBase(test).ifPresent(base -> SHARED.computeIfAbsent(base,
-                key -> Objects.requireNonNullElseGet(UNSHARED.remove(base), () -> start(annotation(test).orElseThrow()))));
+        springBase(test)
+                .ifPresent(base -> SHARED.computeIfAbsent(
+                        base,
+                        key -> Objects.requireNonNullElseGet(
+                                UNSHARED.remove(base),
+                                () -> start(annotation(test).orElseThrow()))));
         return shared(test);
     }
 
     /** Returns the class whose Spring context a test class must use, or empty if Spring may choose. */
     static synchronized Optional<Class<?>> contextOwner(Class<?> test) {
-        return springBase(test).map(base -> CONTEXT_OWNERS.merge(base, test, (earlier, own) -> SHARED.containsKey(base) ? earlier : own));
+        return springBase(test)
+                .map(base ->
+                        CONTEXT_OWNERS.merge(base, test, (earlier, own) -> SHARED.containsKey(base) ? earlier : own));
     }
 
     /** Returns whether a Spring test's context must close with its cluster. */

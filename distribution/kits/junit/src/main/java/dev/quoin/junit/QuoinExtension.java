@@ -36,7 +36,11 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     private static Cluster own(ExtensionContext context, AnnotatedElement element, Quoin asked) {
         // Held until the last class is done, so that the distribution is unpacked once.
         once(context.getRoot(), HeldInstallation.class, HeldInstallation.class, HeldInstallation::new);
-        return once(context, element, HeldCluster.class, () -> new HeldCluster(AnnotatedClusters.startOwn(element, asked)))
+        return once(
+                        context,
+                        element,
+                        HeldCluster.class,
+                        () -> new HeldCluster(AnnotatedClusters.startOwn(element, asked)))
                 .cluster();
     }
 

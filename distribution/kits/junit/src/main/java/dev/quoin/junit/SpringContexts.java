@@ -17,11 +17,13 @@ final class SpringContexts implements ContextCustomizerFactory, TestExecutionLis
     /** It changes nothing, but is a part of the key by which Spring caches contexts. */
     private record CacheKey(Class<?> owner) implements ContextCustomizer {
         @Override
-        public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {}
+        public void customizeContext(
+                ConfigurableApplicationContext context, MergedContextConfiguration configuration) {}
     }
 
     @Override
-    public @Nullable ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
+    public @Nullable ContextCustomizer createContextCustomizer(
+            Class<?> test, List<ContextConfigurationAttributes> attributes) {
         Class<?> outer = test;
         while (AnnotatedClusters.annotation(outer).isEmpty() && outer.getEnclosingClass() != null) {
             outer = outer.getEnclosingClass();

@@ -64,7 +64,9 @@ record BundleFiles(Path directory, String prefix) {
             throw new IllegalArgumentException("the SSL bundle needs a key store with the member's certificate");
         }
         String chosen = bundle.getKey().getAlias();
-        String password = Optional.ofNullable(bundle.getKey().getPassword()).or(() -> Optional.ofNullable(bundle.getStores().getKeyStorePassword())).orElse("");
+        String password = Optional.ofNullable(bundle.getKey().getPassword())
+                .or(() -> Optional.ofNullable(bundle.getStores().getKeyStorePassword()))
+                .orElse("");
         for (String alias : chosen == null ? Collections.list(store.aliases()) : List.of(chosen)) {
             Key key = store.getKey(alias, password.toCharArray());
             if (key instanceof PrivateKey && "PKCS#8".equals(key.getFormat())) {
@@ -79,14 +81,17 @@ record BundleFiles(Path directory, String prefix) {
     }
 
     private static String pem(String type, byte[] content) {
-        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type + "-----\n";
+        return "-----BEGIN " + type + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type
+                + "-----\n";
     }
 
     /** Only its owner can read a temporary file or directory, and the data directory must be as private as the member would make it. */
     private void replace(Path file, CharSequence text) throws IOException {
         Path data = requireNonNull(directory.getParent());
         if (!Files.exists(data)) {
-            Files.move(Files.createTempDirectory(Files.createDirectories(requireNonNull(data.getParent())), "new"), data);
+            Files.move(
+                    Files.createTempDirectory(Files.createDirectories(requireNonNull(data.getParent())), "new"), data);
         }
         Path next = Files.createTempFile(Files.createDirectories(directory), "new", ".pem");
         Files.move(Files.writeString(next, text), file, StandardCopyOption.ATOMIC_MOVE);

@@ -17,7 +17,10 @@ final class ClientSettings {
     ClientSettings(QuoinProperties properties, Supplier<SslBundles> bundles, List<ClientCustomizer> customizers) {
         this.properties = properties;
         this.customizers = customizers;
-        Property.apply("ssl.bundle", properties.ssl().bundle(), name -> tls = ClientTls.of(ReloadedContext.of(bundles.get(), name)));
+        Property.apply(
+                "ssl.bundle",
+                properties.ssl().bundle(),
+                name -> tls = ClientTls.of(ReloadedContext.of(bundles.get(), name)));
     }
 
     void applyTo(ClientBuilder builder) {
@@ -26,7 +29,8 @@ final class ClientSettings {
         }
         Property.credentials("", properties.username(), properties.password()).accept(builder);
         Property.apply("token-file", properties.tokenFile(), file -> {
-            if (!file.canRead() || !Objects.requireNonNullElse(properties.username(), "").isEmpty()) {
+            if (!file.canRead()
+                    || !Objects.requireNonNullElse(properties.username(), "").isEmpty()) {
                 throw new IllegalArgumentException("it must be a readable file, and excludes quoin.username");
             }
             builder.tokenFile(file.toPath());

@@ -19,7 +19,8 @@ import org.springframework.context.annotation.Configuration;
 
 /** The health indicator {@code quoin}. Spring Boot 4 has moved its interface to another package. */
 final class ClusterHealth {
-    private static final String ENABLED = "${management.health.quoin.enabled:${management.health.defaults.enabled:true}}";
+    private static final String ENABLED =
+            "${management.health.quoin.enabled:${management.health.defaults.enabled:true}}";
     private static final long TIMEOUT_SECONDS = 3;
 
     private ClusterHealth() {}
@@ -27,12 +28,20 @@ final class ClusterHealth {
     /** Makes the linearizable read of {@code etcdctl endpoint health}, and returns the error if it fails. */
     private static Map<String, String> problems(Client client) {
         try {
-            client.call(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(Keys.of("health")).setCountOnly(true).build(),
-                    CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)).join();
+            client.call(
+                            KVGrpc.getRangeMethod(),
+                            RangeRequest.newBuilder()
+                                    .setKey(Keys.of("health"))
+                                    .setCountOnly(true)
+                                    .build(),
+                            CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                    .join();
             return Map.of();
         } catch (CompletionException e) {
             Status status = Status.fromThrowable(e);
-            return status.getCode() == Status.Code.PERMISSION_DENIED ? Map.of() : Map.of("error", status.getCode() + ": " + status.getDescription());
+            return status.getCode() == Status.Code.PERMISSION_DENIED
+                    ? Map.of()
+                    : Map.of("error", status.getCode() + ": " + status.getDescription());
         }
     }
 
@@ -45,7 +54,9 @@ final class ClusterHealth {
         HealthIndicator quoinHealthIndicator(Client client) {
             return () -> {
                 Map<String, String> problems = problems(client);
-                return Health.status(problems.isEmpty() ? "UP" : "DOWN").withDetails(problems).build();
+                return Health.status(problems.isEmpty() ? "UP" : "DOWN")
+                        .withDetails(problems)
+                        .build();
             };
         }
     }
@@ -59,7 +70,9 @@ final class ClusterHealth {
         org.springframework.boot.health.contributor.HealthIndicator quoinHealthIndicator(Client client) {
             return () -> {
                 Map<String, String> problems = problems(client);
-                return org.springframework.boot.health.contributor.Health.status(problems.isEmpty() ? "UP" : "DOWN").withDetails(problems).build();
+                return org.springframework.boot.health.contributor.Health.status(problems.isEmpty() ? "UP" : "DOWN")
+                        .withDetails(problems)
+                        .build();
             };
         }
     }

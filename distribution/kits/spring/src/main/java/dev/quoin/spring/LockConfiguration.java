@@ -20,10 +20,12 @@ class LockConfiguration {
         }
         return key -> {
             if (!(key instanceof String name)) {
-                throw new IllegalArgumentException("the key of a lock must be a String, which is the same in every process");
+                throw new IllegalArgumentException(
+                        "the key of a lock must be a String, which is the same in every process");
             }
             // A lock waits for all keys below its name and a slash, so "a" would otherwise wait for "a/b".
-            return client.mutex(locks.prefix() + name.replace("%", "%25").replace("/", "%2F"), locks.ttl()).asLock();
+            return client.mutex(locks.prefix() + name.replace("%", "%25").replace("/", "%2F"), locks.ttl())
+                    .asLock();
         };
     }
 }

@@ -34,9 +34,17 @@ class MemberConfiguration {
     @Lazy(false)
     @ConditionalOnMissingBean
     @ConditionalOnProperty("quoin.member.data-directory")
-    EmbeddedMember quoinMember(QuoinProperties properties, ClientSettings client, ObjectProvider<SslBundles> bundles, ApplicationContext context) throws InterruptedException {
+    EmbeddedMember quoinMember(
+            QuoinProperties properties,
+            ClientSettings client,
+            ObjectProvider<SslBundles> bundles,
+            ApplicationContext context)
+            throws InterruptedException {
         if (!properties.endpoints().isEmpty()) {
-            throw Property.invalid("endpoints", properties.endpoints(), "it excludes an embedded member; use quoin.member.join, or set quoin.member.enabled=false");
+            throw Property.invalid(
+                    "endpoints",
+                    properties.endpoints(),
+                    "it excludes an embedded member; use quoin.member.join, or set quoin.member.enabled=false");
         }
         // A wrong property of the client must fail the start before the member joins a cluster.
         client.applyTo(Client.builder());
@@ -48,7 +56,8 @@ class MemberConfiguration {
             throw settings.failure(e);
         }
         awaitReady(member, settings);
-        var unused = member.failure().thenAccept(cause -> AvailabilityChangeEvent.publish(context, cause, LivenessState.BROKEN));
+        var unused = member.failure()
+                .thenAccept(cause -> AvailabilityChangeEvent.publish(context, cause, LivenessState.BROKEN));
         return member;
     }
 

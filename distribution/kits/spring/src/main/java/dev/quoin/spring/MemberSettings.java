@@ -29,13 +29,17 @@ record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundle
     MemberBuilder builder() {
         String directory = member.dataDirectory();
         if (directory == null || directory.isBlank()) {
-            throw Property.invalid("member.data-directory", directory, "an embedded member needs a directory for its data");
+            throw Property.invalid(
+                    "member.data-directory", directory, "an embedded member needs a directory for its data");
         }
         Path data = Path.of(directory).toAbsolutePath();
-        MemberBuilder builder = EmbeddedMember.builder().dataDirectory(data).replace(member.replace())
+        MemberBuilder builder = EmbeddedMember.builder()
+                .dataDirectory(data)
+                .replace(member.replace())
                 .membershipClient(Property.credentials("member.join-", member.joinUsername(), member.joinPassword()));
         Property.apply("member.name", member.name(), builder::name);
-        Property.apply("member.client-urls", member.clientUrls(), urls -> builder.clientUrls(urls.toArray(String[]::new)));
+        Property.apply(
+                "member.client-urls", member.clientUrls(), urls -> builder.clientUrls(urls.toArray(String[]::new)));
         Property.apply("member.peer-urls", member.peerUrls(), urls -> builder.peerUrls(urls.toArray(String[]::new)));
         Property.apply("member.initial-cluster", String.join(",", member.initialCluster()), builder::initialCluster);
         Property.apply("member.join", member.join(), urls -> builder.join(urls.toArray(String[]::new)));
@@ -44,14 +48,22 @@ record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundle
         requireHttps("member.client-urls", member.clientUrls(), member.ssl());
         requireHttps("member.peer-urls", member.peerUrls(), member.peerSsl());
         Path files = data.resolve("fixtures");
-        Property.apply("member.ssl.bundle", member.ssl().bundle(), name -> builder.flags(new BundleFiles(files, "").flags(bundles.get(), name)));
-        Property.apply("member.peer-ssl.bundle", member.peerSsl().bundle(), name -> builder.flags(new BundleFiles(files, "peer-").flags(bundles.get(), name)));
-        member.flags().forEach((name, value) -> builder.flags("--" + name + "=" + value));
+        Property.apply(
+                "member.ssl.bundle",
+                member.ssl().bundle(),
+                name -> builder.flags(new BundleFiles(files, "").flags(bundles.get(), name)));
+        Property.apply(
+                "member.peer-ssl.bundle",
+                member.peerSsl().bundle(),
+                name -> builder.flags(new BundleFiles(files, "peer-").flags(bundles.get(), name)));
+        // From an environment variable, the words of a name arrive with dots between them.
+        member.flags().forEach((name, value) -> builder.flags("--" + name.replace('.', '-') + "=" + value));
         return builder;
     }
 
     private static void requireHttps(String name, List<String> urls, QuoinProperties.Ssl ssl) {
-        if (!Objects.requireNonNullElse(ssl.bundle(), "").isEmpty() && urls.stream().noneMatch(url -> url.startsWith("https:"))) {
+        if (!Objects.requireNonNullElse(ssl.bundle(), "").isEmpty()
+                && urls.stream().noneMatch(url -> url.startsWith("https:"))) {
             throw Property.invalid(name, urls, "a port with an SSL bundle needs an https URL");
         }
     }
@@ -65,12 +77,16 @@ record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundle
                 names.add(name);
             }
         });
-        Map.of("client-urls", member.clientUrls(), "peer-urls", member.peerUrls()).forEach((name, urls) -> {
-            if (urls.stream().anyMatch(url -> reason.contains(url.replaceFirst(".*//", "")))) {
-                names.add(name);
-            }
-        });
-        member.flags().keySet().stream().filter(reason::contains).forEach(flag -> names.add("flags." + flag));
+        Map.of("client-urls", member.clientUrls(), "peer-urls", member.peerUrls())
+                .forEach((name, urls) -> {
+                    if (urls.stream().anyMatch(url -> reason.contains(url.replaceFirst(".*//", "")))) {
+                        names.add(name);
+                    }
+                });
+        member.flags().keySet().stream()
+                .map(flag -> flag.replace('.', '-'))
+                .filter(reason::contains)
+                .forEach(flag -> names.add("flags." + flag));
         return new IllegalStateException("the embedded member cannot start: " + reason + ". Check quoin.member."
                 + (names.isEmpty() ? "*" : String.join(", quoin.member.", names)));
     }

@@ -15,8 +15,8 @@ final class Property {
     /** Passes a value to a setter, unless it is absent or empty. */
     static <T> void apply(String name, @Nullable T value, Consumer<T> setter) {
         if (value instanceof Duration time && time.isNegative()) {
- throw invalid(name, value, "it must not be negative");
-}
+            throw invalid(name, value, "it must not be negative");
+        }
         if (value != null && !value.equals("") && !value.equals(List.of())) {
             try {
                 setter.accept(value);

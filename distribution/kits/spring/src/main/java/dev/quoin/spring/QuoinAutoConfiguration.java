@@ -20,8 +20,12 @@ public final class QuoinAutoConfiguration {
     QuoinAutoConfiguration() {}
 
     @Bean
-    ClientSettings quoinClientSettings(QuoinProperties properties, ObjectProvider<SslBundles> bundles, ObjectProvider<ClientCustomizer> customizers) {
-        return new ClientSettings(properties, bundles::getObject, customizers.orderedStream().toList());
+    ClientSettings quoinClientSettings(
+            QuoinProperties properties,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<ClientCustomizer> customizers) {
+        return new ClientSettings(
+                properties, bundles::getObject, customizers.orderedStream().toList());
     }
 
     @Bean
@@ -29,11 +33,14 @@ public final class QuoinAutoConfiguration {
     Client quoinClient(QuoinProperties properties, ClientSettings settings) {
         QuoinProperties.Member member = properties.member();
         if (member != null && member.enabled()) {
-            throw Property.invalid("member.data-directory", member.dataDirectory(),
+            throw Property.invalid(
+                    "member.data-directory",
+                    member.dataDirectory(),
                     "an embedded member needs this property and the dependency dev.quoin:quoin-embedded; quoin.member.enabled=false turns it off");
         }
         List<String> endpoints = properties.endpoints().isEmpty() ? List.of("localhost:2379") : properties.endpoints();
-        if (!Objects.requireNonNullElse(properties.ssl().bundle(), "").isEmpty() && endpoints.stream().anyMatch(url -> url.startsWith("http:"))) {
+        if (!Objects.requireNonNullElse(properties.ssl().bundle(), "").isEmpty()
+                && endpoints.stream().anyMatch(url -> url.startsWith("http:"))) {
             throw Property.invalid("endpoints", endpoints, "with quoin.ssl.bundle the URLs must begin with https");
         }
         ClientBuilder builder = Client.builder();

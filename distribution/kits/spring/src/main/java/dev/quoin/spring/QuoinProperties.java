@@ -2,11 +2,13 @@ package dev.quoin.spring;
 
 import java.io.File;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -27,8 +29,8 @@ record QuoinProperties(
         @Nullable String password,
         @Nullable File tokenFile,
         @Nullable String namespace,
-        @Nullable Duration requestTimeout,
-        @Nullable Duration failoverTimeout,
+        @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration requestTimeout,
+        @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration failoverTimeout,
         @DefaultValue Ssl ssl,
         @DefaultValue Locks lock,
         @Nullable Member member) {
@@ -46,7 +48,11 @@ record QuoinProperties(
      * @param prefix Prefix of the locks' names.
      * @param ttl Time after which the lock of a dead process is released.
      */
-    record Locks(@DefaultValue("locks/") String prefix, @DefaultValue("10s") Duration ttl) {}
+    record Locks(
+            @DefaultValue("locks/") String prefix,
+
+            @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("10s")
+            Duration ttl) {}
 
     /**
      * The settings of the embedded member.
@@ -80,7 +86,10 @@ record QuoinProperties(
             @Nullable DataSize heap,
             @DefaultValue List<String> features,
             @DefaultValue Map<String, String> flags,
-            @DefaultValue("60s") Duration startTimeout,
+
+            @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("60s")
+            Duration startTimeout,
+
             @DefaultValue Ssl ssl,
             @DefaultValue Ssl peerSsl) {}
 

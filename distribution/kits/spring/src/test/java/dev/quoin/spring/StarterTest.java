@@ -56,56 +56,84 @@ class StarterTest {
             failover-timeout=-1s                              | quoin.failover-timeout
             token-file=DIR/none                               | quoin.token-file
             ssl.bundle=none                                   | quoin.ssl.bundle
-            lock.ttl=10                                       | quoin.lock.ttl
+            lock.ttl=10ms                                     | quoin.lock.ttl
             member.name=a                                     | quoin.member.data-directory
             member.data-directory=DIR endpoints=127.0.0.1:1   | quoin.endpoints
             member.data-directory=DIR member.heap=1MB         | quoin.member.heap
             member.data-directory=DIR member.peer-urls=2380   | quoin.member.peer-urls
-            member.data-directory=DIR member.flags.no-such=1  | quoin.member.flags.no-such
+            member.data-directory=DIR member.flags.no.such=1  | quoin.member.flags.no-such
             """)
     void aWrongPropertyFailsTheStartWithItsName(String properties, String name) {
-        runner.withPropertyValues(Stream.of(properties.split(" ", -1)).map(pair -> "quoin." + pair.replace("DIR", directory.toString())).toArray(String[]::new))
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name).hasMessageNotContaining("ripe-plum"));
+        runner.withPropertyValues(Stream.of(properties.split(" ", -1))
+                        .map(pair -> "quoin." + pair.replace("DIR", directory.toString()))
+                        .toArray(String[]::new))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(name)
+                        .hasMessageNotContaining("ripe-plum"));
     }
 
     @Test
     void theClientNeedsNoneOfTheOptionalLibrariesAndNoRunningCluster() {
-        runner.withClassLoader(new FilteredClassLoader("dev.quoin.embedded", "org.springframework.integration", "org.springframework.boot.actuate", "org.springframework.boot.health"))
+        runner.withClassLoader(new FilteredClassLoader(
+                        "dev.quoin.embedded",
+                        "org.springframework.integration",
+                        "org.springframework.boot.actuate",
+                        "org.springframework.boot.health"))
                 .withPropertyValues("quoin.endpoints=127.0.0.1:" + Ports.free())
-                .run(context -> assertThat(context).hasSingleBean(Client.class).doesNotHaveBean("quoinLockRegistry").doesNotHaveBean("quoinHealthIndicator"));
+                .run(context -> assertThat(context)
+                        .hasSingleBean(Client.class)
+                        .doesNotHaveBean("quoinLockRegistry")
+                        .doesNotHaveBean("quoinHealthIndicator"));
     }
 
     @Test
     void thePropertiesHaveMetadata() {
-        assertThat(Path.of("target/bundle/META-INF/spring-configuration-metadata.json")).content()
+        assertThat(Path.of("target/bundle/META-INF/spring-configuration-metadata.json"))
+                .content()
                 .contains("\"quoin.member.peer-ssl.bundle\"", "\"quoin.lock.ttl\"", "Client URLs of a remote cluster");
     }
 
     private String[] bundle(String name) throws IOException {
         LoopbackCertificate files = LoopbackCertificate.create(directory, name);
-        return Stream.of("keystore.certificate=" + files.certificate().toUri(), "keystore.private-key=" + files.key().toUri(), "truststore.certificate=" + files.certificate().toUri())
-                .map(pair -> "spring.ssl.bundle.pem." + name + "." + pair).toArray(String[]::new);
+        return Stream.of(
+                        "keystore.certificate=" + files.certificate().toUri(),
+                        "keystore.private-key=" + files.key().toUri(),
+                        "truststore.certificate=" + files.certificate().toUri())
+                .map(pair -> "spring.ssl.bundle.pem." + name + "." + pair)
+                .toArray(String[]::new);
     }
 
     @Test
     @Tag("ci")
     void anEmbeddedMemberServesWithSslBundlesAndOutlivesItsUsers() throws IOException {
         String url = "https://127.0.0.1:" + Ports.free();
-        ApplicationContextRunner secured = runner.withPropertyValues(bundle("clients")).withPropertyValues(bundle("peers"));
+        ApplicationContextRunner secured =
+                runner.withPropertyValues(bundle("clients")).withPropertyValues(bundle("peers"));
         AtomicBoolean lastWrite = new AtomicBoolean();
-        secured.withBean(AtomicBoolean.class, () -> lastWrite).withUserConfiguration(LastWrite.class)
-                .withPropertyValues("quoin.ssl.bundle=clients", "quoin.member.ssl.bundle=clients", "quoin.member.peer-ssl.bundle=peers",
-                        "quoin.member.data-directory=" + directory.resolve("data"), "quoin.member.features=storage-memory,api-v3",
-                        "quoin.member.client-urls=" + url, "quoin.member.peer-urls=https://127.0.0.1:" + Ports.free())
+        secured.withBean(AtomicBoolean.class, () -> lastWrite)
+                .withUserConfiguration(LastWrite.class)
+                .withPropertyValues(
+                        "quoin.ssl.bundle=clients",
+                        "quoin.member.ssl.bundle=clients",
+                        "quoin.member.peer-ssl.bundle=peers",
+                        "quoin.member.data-directory=" + directory.resolve("data"),
+                        "quoin.member.features=storage-memory,api-v3",
+                        "quoin.member.client-urls=" + url,
+                        "quoin.member.peer-urls=https://127.0.0.1:" + Ports.free())
                 .run(embedded -> {
                     embedded.getBean(EmbeddedMember.class).ready().join();
-                    secured.withPropertyValues("quoin.endpoints=" + url, "quoin.ssl.bundle=peers").run(remote -> {
-                        assertThat(health(remote)).isEqualTo("DOWN");
-                        DefaultSslBundleRegistry bundles = remote.getBean(DefaultSslBundleRegistry.class);
-                        bundles.updateBundle("peers", bundles.getBundle("clients"));
-                        Await.until("the renewed certificate", () -> health(remote).equals("UP"));
-                        assertExclusive(embedded.getBean(LockRegistry.class), remote.getBean(LockRegistry.class));
-                    });
+                    secured.withPropertyValues("quoin.endpoints=" + url, "quoin.ssl.bundle=peers")
+                            .run(remote -> {
+                                assertThat(health(remote)).isEqualTo("DOWN");
+                                DefaultSslBundleRegistry bundles = remote.getBean(DefaultSslBundleRegistry.class);
+                                bundles.updateBundle("peers", bundles.getBundle("clients"));
+                                Await.until(
+                                        "the renewed certificate",
+                                        () -> health(remote).equals("UP"));
+                                assertExclusive(
+                                        embedded.getBean(LockRegistry.class), remote.getBean(LockRegistry.class));
+                            });
                 });
         assertThat(lastWrite).isTrue();
     }
@@ -113,9 +141,10 @@ class StarterTest {
     private static void assertExclusive(LockRegistry one, LockRegistry other) throws InterruptedException {
         one.executeLocked("a/b", () -> {
             assertThat(other.obtain("a/b").tryLock()).isFalse();
-            assertThat(other.obtain("a").tryLock(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(other.obtain("a").tryLock(1, TimeUnit.NANOSECONDS)).isTrue();
             other.obtain("a").unlock();
         });
-        assertThat(other.obtain("a/b").tryLock(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(other.obtain("a/b").tryLock(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
     }
 }

@@ -78,11 +78,15 @@ final class BaselineTest {
         List<String> built = new ArrayList<>();
         for (String name : List.of("api", "client", "embedded", "junit", "exam")) {
             BuiltBundle bundle = BuiltBundle.of(name);
-            Set<String> exported = name.equals("api") ? bundle.header("Export-Package").keySet() : Set.of(bundle.rootPackage());
+            Set<String> exported =
+                    name.equals("api") ? bundle.header("Export-Package").keySet() : Set.of(bundle.rootPackage());
             built.addAll(RecordComponents.of(bundle.classes(), exported::contains));
         }
         Path file = BASELINES.resolve("records.txt");
-        assertThat(Files.readAllLines(file)).as("released records, whose patterns would no longer compile; add a type instead of a component").isNotEmpty().isSubsetOf(built);
+        assertThat(Files.readAllLines(file))
+                .as("released records, whose patterns would no longer compile; add a type instead of a component")
+                .isNotEmpty()
+                .isSubsetOf(built);
         if (System.getProperty("baseline") != null) {
             Files.write(file, built);
         }

@@ -88,7 +88,7 @@ final class IsolationTest {
     @Test
     void onlyThePackagesOfTheApiAreVisible() {
         assertThat(bundles.stream()
-.filter(bundle -> !bundle.getSymbolicName().equals(FALLBACK))
+                        .filter(bundle -> !bundle.getSymbolicName().equals(FALLBACK))
                         .flatMap(bundle -> bundle.adapt(BundleRevision.class).getDeclaredCapabilities(PACKAGE).stream())
                         .filter(export -> !export.getDirectives().containsKey(Constants.MANDATORY_DIRECTIVE))
                         .map(export -> String.valueOf(export.getAttributes().get(PACKAGE)))
@@ -107,15 +107,25 @@ final class IsolationTest {
 
     @Test
     void theFallbackExportsTheLibrariesOwnVersionsUnderAHeaderThatKarafDoesNotRead() throws Exception {
-        Bundle fallback = bundles.stream().filter(bundle -> bundle.getSymbolicName().equals(FALLBACK)).findAny().orElseThrow();
+        Bundle fallback = bundles.stream()
+                .filter(bundle -> bundle.getSymbolicName().equals(FALLBACK))
+                .findAny()
+                .orElseThrow();
         List<String> originals = new ArrayList<>();
         try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {
-            for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).toList()) {
-                Domain.domain(jar.toFile()).getExportPackage().forEach((name, attributes) -> originals.add(name + " " + Version.parseVersion(attributes.getVersion())));
+            for (Path jar :
+                    files.filter(file -> file.toString().endsWith(".jar")).toList()) {
+                Domain.domain(jar.toFile())
+                        .getExportPackage()
+                        .forEach((name, attributes) ->
+                                originals.add(name + " " + Version.parseVersion(attributes.getVersion())));
             }
         }
         assertThat(fallback.adapt(BundleRevision.class).getDeclaredCapabilities(PACKAGE).stream()
-                .map(export -> export.getAttributes().get(PACKAGE) + " " + export.getAttributes().get("version"))).isNotEmpty().isSubsetOf(originals);
+                        .map(export -> export.getAttributes().get(PACKAGE) + " "
+                                + export.getAttributes().get("version")))
+                .isNotEmpty()
+                .isSubsetOf(originals);
         try (InputStream manifest = fallback.getEntry("META-INF/MANIFEST.MF").openStream()) {
             assertThat(manifest).asString(StandardCharsets.UTF_8).contains("EXPORT-PACKAGE:");
         }

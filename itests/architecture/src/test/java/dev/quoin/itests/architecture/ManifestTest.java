@@ -52,7 +52,16 @@ final class ManifestTest {
             "shell");
     /** Who may use the client library. */
     private static final Set<String> CLIENTS = Set.of(
-            "client", "embedded", "spring", "proxy", "discovery", "etcdctl", "ctl", "singleton", "config", "rsa.discovery");
+            "client",
+            "embedded",
+            "spring",
+            "proxy",
+            "discovery",
+            "etcdctl",
+            "ctl",
+            "singleton",
+            "config",
+            "rsa.discovery");
     /** Who may use the generated messages alone. */
     private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store", "limits");
 

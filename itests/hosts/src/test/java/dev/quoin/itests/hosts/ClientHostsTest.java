@@ -141,7 +141,8 @@ final class ClientHostsTest {
         HostProject host = HostProject.copy("client-alone", directory);
         host.add(Path.of("projects/client-transports"), "src/main/java/example");
         host.maven("compile");
-        assertThat(Program.output(host.java("-cp", BUILT, "example.Transports"))).contains("NettyServerBuilder");
+        assertThat(Program.output(host.java("-cp", BUILT, "example.Transports")))
+                .contains("NettyServerBuilder");
     }
 
     @ParameterizedTest

@@ -41,7 +41,8 @@ final class EmbeddedInSpringTest {
     }
 
     private final List<Copy> copies = Stream.of(1, 2, 3)
-            .map(number -> new Copy(number, Ports.free(), "http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free()))
+            .map(number -> new Copy(
+                    number, Ports.free(), "http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free()))
             .toList();
     private final Map<Copy, Program> running = new HashMap<>();
     private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(3);
@@ -73,7 +74,11 @@ final class EmbeddedInSpringTest {
         boot4.maven("package");
         HostProject boot3 = HostProject.copy(EXAMPLE, directory.resolve("3"));
         Path pom = boot3.path("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replaceFirst("<version>4[.0-9]+", "<version>3.5.16").replace("webmvc", "web"));
+        Files.writeString(
+                pom,
+                Files.readString(pom)
+                        .replaceFirst("<version>4[.0-9]+", "<version>3.5.16")
+                        .replace("webmvc", "web"));
         boot3.maven("package");
         for (Copy copy : copies) {
             var unused = callers.scheduleWithFixedDelay(() -> count(copy), 0, 200, TimeUnit.MILLISECONDS);
@@ -95,9 +100,15 @@ final class EmbeddedInSpringTest {
         copies.forEach(this::stopCalling);
         long counter = Long.parseLong(Http.get(founder.url("/counter")));
         assertThat(numbers).doesNotHaveDuplicates().allMatch(number -> number <= counter);
-        assertThat(counter - numbers.size()).as("numbers that went to failed requests: %s", failures).isBetween(0L, (long) failures.size());
-        assertThat(Http.send("POST", founder.clientUrl() + "/v3/cluster/member/list", "{}").body().split("\"name\"", -1)).hasSize(4);
-        System.out.println("The counter is " + counter + " after " + numbers.size() + " answers and these failures: " + failures);
+        assertThat(counter - numbers.size())
+                .as("numbers that went to failed requests: %s", failures)
+                .isBetween(0L, (long) failures.size());
+        assertThat(Http.send("POST", founder.clientUrl() + "/v3/cluster/member/list", "{}")
+                        .body()
+                        .split("\"name\"", -1))
+                .hasSize(4);
+        System.out.println(
+                "The counter is " + counter + " after " + numbers.size() + " answers and these failures: " + failures);
 
         running.values().forEach(Program::stop);
         assertThat(running.get(founder).wholeLog())
@@ -108,9 +119,18 @@ final class EmbeddedInSpringTest {
     }
 
     private void start(HostProject example, Copy copy, String join) throws IOException {
-        ProcessBuilder command = example.java("-Xmx256m", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + directory, "-jar", "target/counter.jar",
-                "--copy=" + copy.number(), "--server.port=" + copy.httpPort(), "--management.endpoint.health.show-components=always",
-                "--quoin.member.client-urls=" + copy.clientUrl(), "--quoin.member.peer-urls=" + copy.peerUrl(), "--quoin.member.join=" + join);
+        ProcessBuilder command = example.java(
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-Djava.io.tmpdir=" + directory,
+                "-jar",
+                "target/counter.jar",
+                "--copy=" + copy.number(),
+                "--server.port=" + copy.httpPort(),
+                "--management.endpoint.health.show-components=always",
+                "--quoin.member.client-urls=" + copy.clientUrl(),
+                "--quoin.member.peer-urls=" + copy.peerUrl(),
+                "--quoin.member.join=" + join);
         running.put(copy, Program.start(command, directory.resolve(copy.number() + ".log")));
     }
 
@@ -128,7 +148,8 @@ final class EmbeddedInSpringTest {
         synchronized (copy) {
             try {
                 if (called.contains(copy)) {
-                    numbers.add(Long.parseLong(Http.send("POST", copy.url("/counter"), "").body()));
+                    numbers.add(Long.parseLong(
+                            Http.send("POST", copy.url("/counter"), "").body()));
                 }
             } catch (IOException | NumberFormatException e) {
                 failures.add(e.toString());
@@ -142,4 +163,3 @@ final class EmbeddedInSpringTest {
         }
     }
 }
-

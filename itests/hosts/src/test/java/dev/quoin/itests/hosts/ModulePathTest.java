@@ -21,9 +21,17 @@ final class ModulePathTest {
         host.maven("compile");
         int revision = 1;
         for (String modules : List.of("shop", "ALL-MODULE-PATH")) {
-            assertThat(Program.output(host.java("-p", "target/classes" + File.pathSeparator + "target/dependency", "--add-modules", modules,
-                    "-m", "shop/shop.Main", "http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free())))
-                    .contains("revision " + ++revision).doesNotContain("Exception", "Error");
+            assertThat(Program.output(host.java(
+                            "-p",
+                            "target/classes" + File.pathSeparator + "target/dependency",
+                            "--add-modules",
+                            modules,
+                            "-m",
+                            "shop/shop.Main",
+                            "http://127.0.0.1:" + Ports.free(),
+                            "http://127.0.0.1:" + Ports.free())))
+                    .contains("revision " + ++revision)
+                    .doesNotContain("Exception", "Error");
         }
     }
 }

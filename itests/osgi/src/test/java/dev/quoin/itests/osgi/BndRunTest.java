@@ -62,8 +62,7 @@ final class BndRunTest {
         try (Server etcd = SystemEtcd.start(directory.resolve("etcd"));
                 Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = example.resolve(
-                        source.relativize(file));
+                Path copy = example.resolve(source.relativize(file));
                 Files.createDirectories(copy.getParent());
                 Files.writeString(copy, Files.readString(file).replace("http://127.0.0.1:2379", etcd.endpoint()));
             }

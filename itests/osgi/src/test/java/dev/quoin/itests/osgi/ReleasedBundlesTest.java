@@ -31,7 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ReleasedBundlesTest {
     private static final String ROOT = "--user=root:secret";
-    private static final List<String> BUNDLES = List.of("own-bundles/starts", "own-bundles/journal", "own-bundles/greeter", "own-bundles/jsonfilter", "own-bundles/apikeys", "leader-election");
+    private static final List<String> BUNDLES = List.of(
+            "own-bundles/starts",
+            "own-bundles/journal",
+            "own-bundles/greeter",
+            "own-bundles/jsonfilter",
+            "own-bundles/apikeys",
+            "leader-election");
 
     /** For each release and form, the jars by their symbolic names. */
     private static final Map<String, Map<String, Path>> BUILDS = new LinkedHashMap<>();
@@ -61,8 +67,14 @@ final class ReleasedBundlesTest {
     @Test
     void inTheDistribution(@TempDir Path directory) throws Exception {
         try (Server member = Server.of(Server.Kind.QUOIN, directory.resolve("data"))
-                .command(List.of("env", "-C", directory.toString(), Distribution.program("etcd").toString())).flags("--bcrypt-cost=4").startReady()) {
-            tryAll(directory, member.clientPort(), commands -> {
+                .command(List.of(
+                        "env",
+                        "-C",
+                        directory.toString(),
+                        Distribution.program("etcd").toString()))
+                .flags("--bcrypt-cost=4")
+                .startReady()) {
+            tryAll(directory, "data", member.clientPort(), commands -> {
                 for (String command : commands.split("; ", -1)) {
                     member.quoin(command.split(" ", -1));
                 }
@@ -76,21 +88,38 @@ final class ReleasedBundlesTest {
         int port = Ports.free();
         KarafContainer first = KarafContainer.unpacked(directory);
         try (first) {
-            first.configure(MemberSettings.ENDPOINT, Map.of("listen-client-urls", "http://127.0.0.1:" + port, "listen-peer-urls", "http://127.0.0.1:" + Ports.free()));
+            first.configure(
+                    MemberSettings.ENDPOINT,
+                    Map.of(
+                            "listen-client-urls",
+                            "http://127.0.0.1:" + port,
+                            "listen-peer-urls",
+                            "http://127.0.0.1:" + Ports.free()));
             first.deploy(Path.of(System.getProperty("quoin.kar")));
-            tryAll(directory, port, commands -> first.shell(commands.replace("bundle install ", "bundle:install -s file:")
-                    .replace("bundle uninstall", "bundle:uninstall").replace("backend switch", "quoin:backend switch")));
-            first.shell("bundle:install -s " + BUILDS.get("e1b16f58 as binaries").get("com.example.jsonfilter").toUri() + "; feature:install quoin-singleton");
+            tryAll(
+                    directory,
+                    "quoin-data",
+                    port,
+                    commands -> first.shell(commands.replace("bundle install ", "bundle:install -s file:")
+                            .replace("bundle uninstall", "bundle:uninstall")
+                            .replace("backend switch", "quoin:backend switch")));
+            first.shell("bundle:install -s "
+                    + BUILDS.get("e1b16f58 as binaries")
+                            .get("com.example.jsonfilter")
+                            .toUri() + "; feature:install quoin-singleton");
         }
         try (KarafContainer restarted = first.startedAgain();
                 Client client = new Client(port)) {
             client.putWhenServed("/config/app", "{}");
-            assertThat(client.tryPut("/config/app", "a = b").getDescription()).as(restarted.log()).contains("must be JSON");
+            assertThat(client.tryPut("/config/app", "a = b").getDescription())
+                    .as(restarted.log())
+                    .contains("must be JSON");
         }
     }
 
-    private static void tryAll(Path home, int port, Container container) throws Exception {
-        String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest("the-api-key".getBytes(StandardCharsets.UTF_8)));
+    private static void tryAll(Path home, String data, int port, Container container) throws Exception {
+        String hash = HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest("the-api-key".getBytes(StandardCharsets.UTF_8)));
         Files.writeString(Files.createDirectory(home.resolve("api-keys")).resolve(hash), "robot");
         try (Client client = new Client(port)) {
             client.putWhenServed("key", "v");
@@ -103,28 +132,43 @@ final class ReleasedBundlesTest {
                 System.out.println("Trying " + build.getKey());
                 Set<String> names = build.getValue().keySet();
                 client.put("started", "no");
-                container.run(build.getValue().values().stream().map(jar -> "bundle install " + jar + "; ").collect(Collectors.joining()) + "backend switch journal");
+                container.run(build.getValue().values().stream()
+                                .map(jar -> "bundle install " + jar + "; ")
+                                .collect(Collectors.joining())
+                        + "backend switch journal");
+                assertThat(ReleasedSources.files(home.resolve(data), "member/snap/backend/journal-\\d+/journal"))
+                        .isNotEmpty();
                 check(names, client, shell, port);
                 if (names.contains("com.example.apikeys")) {
-                    assertThat(shell.run(etcdctl + "etcdctl auth enable; etcdctl --user robot:the-api-key get key; etcdctl auth disable " + ROOT)).contains("key\nv\n");
+                    assertThat(shell.run(etcdctl
+                                    + "etcdctl auth enable; etcdctl --user robot:the-api-key get key; etcdctl auth disable "
+                                    + ROOT))
+                            .contains("key\nv\n");
                 }
-                container.run("backend switch xodus" + names.stream().map(name -> "; bundle uninstall " + name).collect(Collectors.joining()));
-                Await.until("the end of the election", () -> client.range("example/leader").isEmpty());
+                container.run("backend switch xodus"
+                        + names.stream()
+                                .map(name -> "; bundle uninstall " + name)
+                                .collect(Collectors.joining()));
+                Await.until(
+                        "the end of the election",
+                        () -> client.range("example/leader").isEmpty());
             }
         }
     }
 
     private static void check(Set<String> names, Client client, Shell shell, int port) throws Exception {
         String url = "http://127.0.0.1:" + port;
-        assertThat(Http.get(url + "/metrics")).contains("\"journal\"");
         assertThat(Http.get(url + "/greeting?name=World")).contains("Hello, World!");
-        assertThat(shell.run("printf '\\000\\000\\000\\000\\005World' | curl -s --http2-prior-knowledge --data-binary @- -H 'content-type: application/grpc' -H 'te: trailers' "
-                + url + "/com.example.Greeter/Greet")).contains("Hello, World!");
+        assertThat(shell.run(
+                        "printf '\\000\\000\\000\\000\\005World' | curl -s --http2-prior-knowledge --data-binary @- -H 'content-type: application/grpc' -H 'te: trailers' "
+                                + url + "/com.example.Greeter/Greet"))
+                .contains("Hello, World!");
         Await.until("the election", () -> !client.range("example/leader").isEmpty());
         if (names.contains("com.example.starts")) {
             Await.until("the marker", () -> client.range("started").containsValue("yes"));
         }
         client.put("/config/app", "{}");
-        assertThat(client.tryPut("/config/app", "a = b").getCode()).isEqualTo(names.contains("com.example.jsonfilter") ? Status.Code.INVALID_ARGUMENT : Status.Code.OK);
+        assertThat(client.tryPut("/config/app", "a = b").getCode())
+                .isEqualTo(names.contains("com.example.jsonfilter") ? Status.Code.INVALID_ARGUMENT : Status.Code.OK);
     }
 }

@@ -28,8 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("felix")
 @Tag("long")
 final class ReleasedProjectsTest {
-    private static final String MAVEN = "MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -ntp -DargLine=-XX:TieredStopAtLevel=1 ";
-    private static final String CLASS_PATH = " org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath -Dmdep.outputFile=target/class-path";
+    private static final String MAVEN =
+            "MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -ntp -DargLine=-XX:TieredStopAtLevel=1 ";
+    private static final String CLASS_PATH =
+            " org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath -Dmdep.outputFile=target/class-path";
     private static final String PASSED = "Tests run: [1-9]\\d*, Failures: 0, Errors: 0";
 
     /** The copy that has been built and run, by the project's text. */
@@ -59,8 +61,10 @@ final class ReleasedProjectsTest {
             Path built = tried.get(text).resolve(project.relativize(module.getParent()));
             String classPath = Files.readString(built.resolve("target/class-path"));
             List<Path> sources = ReleasedSources.files(module, ".*\\.java");
-            assertThat(text(release.compile(sources, classPath, true), ".*\\.class")).as("the classes of %s", module)
-                    .isNotEmpty().isEqualTo(text(release.compile(sources, classPath, false), ".*\\.class"));
+            assertThat(text(release.compile(sources, classPath, true), ".*\\.class"))
+                    .as("the classes of %s", module)
+                    .isNotEmpty()
+                    .isEqualTo(text(release.compile(sources, classPath, false), ".*\\.class"));
         }
         System.out.println("The project " + project.getFileName() + " of " + release.commit + " has passed.");
     }
@@ -79,10 +83,14 @@ final class ReleasedProjectsTest {
         String built = shell.run(MAVEN + (name.matches("junit|pax-exam") ? "test" : "package") + CLASS_PATH);
         switch (name) {
             case "junit" -> assertThat(built).containsPattern(PASSED);
-            case "pax-exam" -> assertThat(List.of(built, shell.run(MAVEN + "test -Dquoin.container=karaf"))).allSatisfy(output -> assertThat(output).containsPattern(PASSED));
+            case "pax-exam" ->
+                assertThat(List.of(built, shell.run(MAVEN + "test -Dquoin.container=karaf")))
+                        .allSatisfy(output -> assertThat(output).containsPattern(PASSED));
             case "own-bundles", "custom-distribution" -> {
                 shell.run("mkdir home; tar xzf */target/*.tar.gz --strip-components=1 -C home");
-                try (Server member = Server.of(Server.Kind.QUOIN, project.resolve("data")).program(project.resolve("home/bin/etcd")).start()) {
+                try (Server member = Server.of(Server.Kind.QUOIN, project.resolve("data"))
+                        .program(project.resolve("home/bin/etcd"))
+                        .start()) {
                     member.awaitAnswer("/greeting", "Hello");
                     assertThat(member.print("put", "k", "v")).contains("OK");
                 }
@@ -95,10 +103,20 @@ final class ReleasedProjectsTest {
     private static void runGreeter(Path project) throws IOException {
         int port = Ports.free();
         String peer = "http://127.0.0.1:" + Ports.free();
-        ProcessBuilder java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-jar", "target/greeter.jar",
-                "--copy=1", "--server.port=" + port, "--member.client-url=http://127.0.0.1:" + Ports.free(), "--member.peer-url=" + peer, "--member.cluster=copy1=" + peer);
+        ProcessBuilder java = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                "target/greeter.jar",
+                "--copy=1",
+                "--server.port=" + port,
+                "--member.client-url=http://127.0.0.1:" + Ports.free(),
+                "--member.peer-url=" + peer,
+                "--member.cluster=copy1=" + peer);
         try (Program copy = Program.start(java.directory(project.toFile()), project.resolve("log"))) {
-            copy.await("its election", () -> Http.tryGet("http://127.0.0.1:" + port + "/role").equals(Optional.of("leader")));
+            copy.await(
+                    "its election",
+                    () -> Http.tryGet("http://127.0.0.1:" + port + "/role").equals(Optional.of("leader")));
             copy.stop();
         }
     }

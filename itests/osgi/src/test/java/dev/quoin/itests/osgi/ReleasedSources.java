@@ -39,11 +39,14 @@ final class ReleasedSources {
     ReleasedSources(String commit, Path directory) throws IOException, InterruptedException {
         this.commit = commit;
         tree = directory.resolve(commit);
-        new Shell(tree).run("git -C '" + ROOT + "' archive " + commit + " -- ':!bundles/*/src/test' ':!itests/*/src/test' ':!distribution/tools' | tar -x");
+        new Shell(tree)
+                .run("git -C '" + ROOT + "' archive " + commit
+                        + " -- ':!bundles/*/src/test' ':!itests/*/src/test' ':!distribution/tools' | tar -x");
         apiRoots = files(tree, "(bundles|distribution/kits|itests)/[^/]+/src/main/java");
         Path guide = example("own-bundles");
         if (!Files.exists(guide)) {
-            String page = Files.readString(files(tree, "distribution/docs/write-your-own-\\w+\\.md").get(0));
+            String page = Files.readString(
+                    files(tree, "distribution/docs/write-your-own-\\w+\\.md").get(0));
             for (MatchResult file : GUIDE_FILE.matcher(page).results().toList()) {
                 Files.createDirectories(guide.resolve(file.group(1)).getParent());
                 Files.writeString(guide.resolve(file.group(1)), file.group(2));
@@ -60,13 +63,23 @@ final class ReleasedSources {
     void upgradePoms() throws IOException {
         String released = Pattern.quote(value(tree, "version"));
         for (Path pom : files(example(""), ".*pom\\.xml")) {
-            Files.writeString(pom, Files.readString(pom).replaceAll(
-                    "(<quoin.version>|dev.quoin</groupId>\\s*<artifactId>[^<]*</artifactId>\\s*<version>)" + released, "$1" + value(ROOT, "version")));
+            Files.writeString(
+                    pom,
+                    Files.readString(pom)
+                            .replaceAll(
+                                    "(<quoin.version>|dev.quoin</groupId>\\s*<artifactId>[^<]*</artifactId>\\s*<version>)"
+                                            + released,
+                                    "$1" + value(ROOT, "version")));
         }
     }
 
     private static String value(Path root, String element) throws IOException {
-        return Pattern.compile("<" + element + ">([^<]*)").matcher(Files.readString(root.resolve("pom.xml"))).results().findFirst().orElseThrow().group(1);
+        return Pattern.compile("<" + element + ">([^<]*)")
+                .matcher(Files.readString(root.resolve("pom.xml")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 
     /** Compiles sources against this release if {@code binary} is set, and otherwise against the class path alone. */
@@ -74,19 +87,39 @@ final class ReleasedSources {
         Path classes = Files.createTempDirectory(tree, "classes");
         // The client's sources of 1.1.0 name classes of the shaded transport.
         List<Path> jars = libraries();
-        jars.add(ROOT.resolve("bundles/client.transport/target/client.transport-" + value(ROOT, "version") + "-shaded.jar"));
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-g", "-parameters", "-implicit:none", "-Xprefer:source", "-encoding", "UTF-8",
-                "-d", classes.toString(), "-cp", classPath + File.pathSeparator + join(jars), "-sourcepath", binary ? join(apiRoots) : classes.toString()));
+        jars.add(ROOT.resolve(
+                "bundles/client.transport/target/client.transport-" + value(ROOT, "version") + "-shaded.jar"));
+        List<String> arguments = new ArrayList<>(List.of(
+                "-proc:none",
+                "-g",
+                "-parameters",
+                "-implicit:none",
+                "-Xprefer:source",
+                "-encoding",
+                "UTF-8",
+                "-d",
+                classes.toString(),
+                "-cp",
+                classPath + File.pathSeparator + join(jars),
+                "-sourcepath",
+                binary ? join(apiRoots) : classes.toString()));
         sources.forEach(source -> arguments.add(source.toString()));
         StringWriter messages = new StringWriter();
         PrintWriter out = new PrintWriter(messages);
-        assertThat(ToolProvider.findFirst("javac").orElseThrow().run(out, out, arguments.toArray(String[]::new))).as(messages::toString).isZero();
+        assertThat(ToolProvider.findFirst("javac").orElseThrow().run(out, out, arguments.toArray(String[]::new)))
+                .as(messages::toString)
+                .isZero();
         return classes;
     }
 
     private static List<Path> libraries() throws IOException {
-        List<Path> jars = new ArrayList<>(files(Features.HOME, "(system/(dev/quoin/(api|rpc|client|lib.grpc|lib.log)|com/google|io/netty|org/osgi)/.*)\\.jar"));
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).filter(entry -> entry.matches(".*(org.osgi|jspecify|error_prone).*")).map(Path::of).forEach(jars::add);
+        List<Path> jars = new ArrayList<>(files(
+                Features.HOME,
+                "(system/(dev/quoin/(api|rpc|client|lib.grpc|lib.log)|com/google|io/netty|org/osgi)/.*)\\.jar"));
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> entry.matches(".*(org.osgi|jspecify|error_prone).*"))
+                .map(Path::of)
+                .forEach(jars::add);
         return jars;
     }
 
@@ -96,7 +129,19 @@ final class ReleasedSources {
         Path classes = compile(files(project, "(?!src/test/).*\\.java"), project.toString(), binary);
         Path file = Path.of(classes + ".jar");
         if (Files.exists(project.resolve("manifest.txt"))) {
-            Program.output(Path.of(System.getProperty("java.home"), "bin", "jar"), "--create", "--file", file, "--manifest", project.resolve("manifest.txt"), "-C", project, "component.xml", "-C", classes, ".");
+            Program.output(
+                    Path.of(System.getProperty("java.home"), "bin", "jar"),
+                    "--create",
+                    "--file",
+                    file,
+                    "--manifest",
+                    project.resolve("manifest.txt"),
+                    "-C",
+                    project,
+                    "component.xml",
+                    "-C",
+                    classes,
+                    ".");
             return file;
         }
         try (Builder bnd = new Builder()) {
@@ -128,12 +173,17 @@ final class ReleasedSources {
             String version = "";
             for (Path root : apiRoots) {
                 Path info = root.resolve(name.replace('.', '/')).resolve("package-info.java");
-                version = Files.exists(info) ? Files.readString(info).replaceFirst("(?s).*Version\\(\"([^\"]*).*", "$1") : version;
+                version = Files.exists(info)
+                        ? Files.readString(info).replaceFirst("(?s).*Version\\(\"([^\"]*).*", "$1")
+                        : version;
             }
-            Matcher library = Pattern.compile("(?:io|com.google)\\.(grpc|gson|protobuf).*").matcher(name);
-            String[] parts = (library.matches() ? value(tree, library.group(1) + ".version") : version).split("\\.", -1);
+            Matcher library = Pattern.compile("(?:io|com.google)\\.(grpc|gson|protobuf).*")
+                    .matcher(name);
+            String[] parts =
+                    (library.matches() ? value(tree, library.group(1) + ".version") : version).split("\\.", -1);
             if (parts.length > 1) {
-                imports.get(name).put("version", "[%s.%s,%d)".formatted(parts[0], parts[1], Integer.parseInt(parts[0]) + 1));
+                imports.get(name)
+                        .put("version", "[%s.%s,%d)".formatted(parts[0], parts[1], Integer.parseInt(parts[0]) + 1));
             }
         }
         return imports.toString();
@@ -142,7 +192,10 @@ final class ReleasedSources {
     static List<Path> files(Path root, String pattern) throws IOException {
         Pattern wanted = Pattern.compile(pattern);
         try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> wanted.matcher(root.relativize(file).toString()).matches()).sorted().toList();
+            return files.filter(file ->
+                            wanted.matcher(root.relativize(file).toString()).matches())
+                    .sorted()
+                    .toList();
         }
     }
 

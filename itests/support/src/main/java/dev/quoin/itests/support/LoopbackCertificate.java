@@ -15,7 +15,12 @@ public record LoopbackCertificate(Path certificate, Path key) {
 
     /** Returns the flags for mutual TLS, whose names begin with {@code peer-} or with nothing. */
     public String[] flags(String prefix) {
-        return Stream.of("cert-file=" + certificate, "key-file=" + key, "trusted-ca-file=" + certificate, "client-cert-auth")
-                .map(flag -> "--" + prefix + flag).toArray(String[]::new);
+        return Stream.of(
+                        "cert-file=" + certificate,
+                        "key-file=" + key,
+                        "trusted-ca-file=" + certificate,
+                        "client-cert-auth")
+                .map(flag -> "--" + prefix + flag)
+                .toArray(String[]::new);
     }
 }

@@ -34,7 +34,8 @@ final class LibraryLoader extends URLClassLoader {
 
     /** The packages on the application's module path, for which the platform class loader would return the application's classes. */
     private static final Set<String> HOST_PACKAGES = ModuleLayer.boot().modules().stream()
-            .filter(module -> module.getClassLoader() != null && !module.getClassLoader().equals(getPlatformClassLoader()))
+            .filter(module ->
+                    module.getClassLoader() != null && !module.getClassLoader().equals(getPlatformClassLoader()))
             .flatMap(module -> module.getPackages().stream())
             .collect(Collectors.toUnmodifiableSet());
 
