@@ -31,6 +31,8 @@ final class ManifestTest {
             "proxy",
             "discovery",
             "client",
+            "embedded",
+            "spring",
             "singleton",
             "config",
             "rsa.discovery",
@@ -107,6 +109,9 @@ final class ManifestTest {
             assertThat(exports).isNotEmpty().allMatch(name -> name.startsWith(bundle.rootPackage() + "."));
         } else if (bundle.name().equals("client")) {
             assertThat(exports).containsExactly("dev.quoin.client");
+        } else if (bundle.name().equals("embedded")) {
+            // bnd derives the exports of this plain jar's module descriptor from these.
+            assertThat(exports).containsExactly("dev.quoin.embedded", "dev.quoin.embedded.runtime");
         } else if (bundle.name().startsWith("lib.")) {
             assertThat(exports).isNotEmpty().noneMatch(name -> name.startsWith("dev.quoin."));
         } else {
@@ -148,6 +153,7 @@ final class ManifestTest {
         SoftAssertions.assertSoftly(softly -> bundle.imports().stream()
                 .filter(name -> name.startsWith("dev.quoin."))
                 .filter(name -> !(name.equals("dev.quoin.client") && CLIENTS.contains(bundle.name())))
+                .filter(name -> !(name.equals("dev.quoin.embedded") && bundle.name().equals("spring")))
                 .forEach(name -> softly.assertThat(name)
                         .satisfiesAnyOf(
                                 contract -> assertThat(!library && contract.startsWith("dev.quoin.api."))
