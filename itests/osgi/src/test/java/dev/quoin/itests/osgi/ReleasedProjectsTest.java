@@ -57,7 +57,7 @@ final class ReleasedProjectsTest {
         if (tried.putIfAbsent(text, project) == null) {
             run(project);
         }
-        for (Path module : ReleasedSources.files(project, "(.*/)?src")) {
+        for (Path module : ReleasedSources.files(project, "([\\w-]+/)?src")) {
             Path built = tried.get(text).resolve(project.relativize(module.getParent()));
             String classPath = Files.readString(built.resolve("target/class-path"));
             List<Path> sources = ReleasedSources.files(module, ".*\\.java");
