@@ -3,14 +3,19 @@ package dev.quoin.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.CallScope;
 import dev.quoin.itests.support.RawHttp2;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
@@ -36,6 +41,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 final class ClientPortTest {
     private static final byte[] EMPTY = RawHttp2.message(new byte[0]);
+
+    /** More than the buffers of a socket hold. */
+    private static final int RANGE_BYTES = 10 << 20;
 
     @TempDir
     private Path directory;
@@ -180,7 +188,36 @@ final class ClientPortTest {
         assertThat(client.survivesPings(1)).isTrue();
     }
 
+    @Test
+    @Tag("long")
+    void aReaderBehindAFullSocketIsCutOffEarlyOnlyIfOtherResponsesWait() throws Exception {
+        open(false, Map.of());
+        client.openWindow(0);
+        // This call comes first, so that it uses up its window before the socket is full.
+        client.data(client.call("KV/Range"), EMPTY, true);
+        int withWindow = client.call("KV/Range");
+        client.openWindow(withWindow);
+        client.data(withWindow, EMPTY, true);
+        await().until(() -> endpoint.budget.used() > RANGE_BYTES);
+
+        var patiently = await().atMost(Duration.ofSeconds(30));
+        Charge behind = FullBudget.waitingResponse(endpoint.budget, Charge.Work.CATCH_UP);
+        patiently.during(Duration.ofSeconds(3)).until(() -> endpoint.refused("response_stall") == 1);
+        Charge prompt = FullBudget.waitingResponse(endpoint.budget, Charge.Work.WATCH);
+        patiently.until(() -> endpoint.refused("response_stall") == 2);
+        prompt.close();
+        behind.close();
+    }
+
     private static final class Store extends KVGrpc.KVImplBase {
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
+            response.onNext(RangeResponse.newBuilder()
+                    .addKvs(KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[RANGE_BYTES])))
+                    .build());
+            response.onCompleted();
+        }
+
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> response) {
             response.onNext(PutResponse.getDefaultInstance());

@@ -32,6 +32,17 @@ public final class FullBudget implements AutoCloseable {
         waiting.add(waiting.budget().limit());
     }
 
+    /** Makes a response wait behind others of its connection, until the result is closed. */
+    public static Charge waitingResponse(MemoryBudget budget, Charge.Work work) {
+        Charge held = budget.account().open(Charge.Kind.RESPONSE);
+        held.classify(work);
+        held.add(budget.limit() / 8);
+        if (held.child(Charge.Kind.RESPONSE).addOrWait(budget.limit() / 8, () -> {})) {
+            throw new IllegalStateException("the response did not have to wait");
+        }
+        return held;
+    }
+
     @Override
     public void close() {
         charges.forEach(Charge::close);

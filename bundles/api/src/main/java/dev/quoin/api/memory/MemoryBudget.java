@@ -88,6 +88,17 @@ public final class MemoryBudget {
         return contended || all.active() > admission.percent(Share.LARGE_WRITES.ceilingPercent);
     }
 
+    /** Returns whether a response waits for memory. The events of watchers that are behind do not count. */
+    public boolean hasWaitingResponses() {
+        for (Share share : Share.ALL) {
+            boolean behind = share == Share.PAST_EVENTS || share == Share.SLOW_EVENTS;
+            if (share.kind == Charge.Kind.RESPONSE && !behind && waiters.hasAny(share)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void count(Share share, Charge.Work work, boolean essential, long bytes) {
         all.add(share, work, essential, bytes);
     }

@@ -94,6 +94,17 @@ public record TransferLimits(
         return budget.isShort() ? Math.min(stallMillis, SHORT_STALL_MILLIS) : stallMillis;
     }
 
+    /**
+     * Whether a second in which a full socket took nothing is left out of the short time-out. Linux reports room only when a third of
+     * a send buffer of up to 4 MiB is free, so a client that reads 50 kB/s seems to stall for half a minute. It gets the ordinary
+     * time-out, unless other responses need its memory.
+     *
+     * @param excusedSeconds the seconds of this stall that have been left out already
+     */
+    public boolean excusesFullSocket(int excusedSeconds) {
+        return excusedSeconds * 1_000L < stallMillis - currentStallMillis() && !budget.hasWaitingResponses();
+    }
+
     /** The HTTP/2 window of a stream: what a client can send of a request that is not being read. */
     public int windowBytes() {
         return (int) Math.max(64 << 10, Math.min(budget.limit() / 1024, 1 << 20));

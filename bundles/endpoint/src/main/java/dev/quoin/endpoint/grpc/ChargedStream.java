@@ -302,7 +302,8 @@ final class ChargedStream {
                         || kind.oneRequest()
                         || !stream.state().localSideOpen());
         // A stream with an open window is only waiting for its turn on the connection.
-        if (writes && connection.handler.encoder().flowController().windowSize(stream) > 0) {
+        boolean hasWindow = writes && connection.hasSendWindow(stream);
+        if (hasWindow) {
             progress += connectionRead;
         }
         if (reads && !writes && !bounds.withinMessage()) {
@@ -320,7 +321,7 @@ final class ChargedStream {
         if (!kind.lasting() || (reads && bounds.withinMessage())) {
             connection.stalled(excused ? 0 : idleTicks + 1);
         }
-        if (excused) {
+        if (excused || (hasWindow && connection.excusesFullSocket(excusedTicks))) {
             excusedTicks++;
             return true;
         }

@@ -204,6 +204,15 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         read += bytes;
     }
 
+    boolean hasSendWindow(Http2Stream stream) {
+        return handler.encoder().flowController().windowSize(stream) > 0;
+    }
+
+    /** nginx opens its windows fully, so that only the socket holds a response back, and no window update shows its progress. */
+    boolean excusesFullSocket(int excusedTicks) {
+        return hasSendWindow(handler.connection().connectionStream()) && limits.excusesFullSocket(excusedTicks);
+    }
+
     void receiving(ChargedStream stream) {
         receiving = stream;
         receivingNanos = System.nanoTime();

@@ -68,6 +68,7 @@ final class ResponseQueue {
 
     private int bytesInFlight;
     private int writesInFlight;
+    private int stalledSeconds;
     private boolean draining;
     private boolean lastWritten;
 
@@ -78,6 +79,15 @@ final class ResponseQueue {
         this.meters = site.limits().meters();
         this.arrays = site.shared();
         this.timer = new StallTimer(loop, site.limits()::currentStallMillis, this::stalled);
+        // Only for watches: other responses may be refused, instead of waiting, while this one holds their memory.
+        timer.excuseIf(() -> isWatch() && site.limits().excusesFullSocket(stalledSeconds++));
+    }
+
+    private boolean isWatch() {
+        return switch (memory.work()) {
+            case WATCH, CATCH_UP, SLOW_WATCH -> true;
+            case READ, KEY_READ, WRITE, RENEWAL -> false;
+        };
     }
 
     /**
@@ -274,6 +284,7 @@ final class ResponseQueue {
         unsent.addAndGet(-size);
         memory.add(-size);
         timer.run(false);
+        stalledSeconds = 0;
         if (success && sent != null) {
             sent.run();
         }

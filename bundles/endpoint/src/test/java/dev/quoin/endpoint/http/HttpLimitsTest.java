@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slow, silent and greedy clients, on virtual time. */
 final class HttpLimitsTest {
@@ -120,6 +122,28 @@ final class HttpLimitsTest {
         Client client = new Client().send(get(MIB));
         assertThat(client.pass(59).open()).isTrue();
         assertThat(client.pass(2).open()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CATCH_UP, CATCH_UP, 60",
+        "WATCH, SLOW_WATCH, 60",
+        "CATCH_UP, WATCH, 5",
+        "WATCH, READ, 5",
+        "READ, CATCH_UP, 5"
+    })
+    void aWatcherBehindAFullSocketHasAMinuteUnlessOtherResponsesWait(
+            Charge.Work own, Charge.Work waiting, int seconds) {
+        Client client = new Client().send("GET /poll HTTP/1.1\r\n\r\n");
+        HttpResponder responder = polls.remove();
+        responder.memory().classify(own);
+        responder.stream(200, Map.of()).write(new byte[MIB]);
+        Charge other = FullBudget.waitingResponse(budget, waiting);
+
+        client.pass(seconds - 1).read(4);
+        assertThat(client.pass(seconds - 1).open()).isTrue();
+        assertThat(client.pass(3).open()).isFalse();
+        other.close();
     }
 
     @Test

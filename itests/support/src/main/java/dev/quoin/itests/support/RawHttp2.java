@@ -208,6 +208,11 @@ public final class RawHttp2 implements AutoCloseable {
         }
     }
 
+    /** Lets the server send a gigabyte more on a stream, or with 0 on the connection. */
+    public void openWindow(int stream) throws IOException {
+        send(WINDOW_UPDATE, 0, stream, new byte[] {0x40, 0, 0, 0});
+    }
+
     public void cancel(int stream) throws IOException {
         send(RESET, 0, stream, new byte[] {0, 0, 0, 8});
     }
