@@ -70,7 +70,10 @@ final class Bursts {
         writeAtOnce(port, TRANSACTIONS, "transaction", txn.build());
     }
 
-    /** Each attempt also puts a key of its own, which shows whether it took effect. */
+    /**
+     * Each write also creates a key of its own, whose value shows which attempt took effect. Only one can: on a slow machine, the
+     * attempts that time out and are applied would fill the quota.
+     */
     private static void writeAtOnce(int port, int count, String name, TxnRequest txn) {
         AtomicInteger attempts = new AtomicInteger();
         try (Client client = new Client(port)) {
@@ -78,21 +81,21 @@ final class Bursts {
             inParallel(
                     count,
                     index -> Calls.retried(client, () -> {
-                        String mark = prefix + attempts.incrementAndGet();
+                        String mark = prefix + index;
+                        ByteString attempt = Calls.bytes(Integer.toString(attempts.incrementAndGet()));
                         try {
                             return patient(client)
                                     .txn(txn.toBuilder()
-                                            .addSuccess(RequestOp.newBuilder()
-                                                    .setRequestPut(Calls.put(mark, ByteString.EMPTY)))
+                                            .mergeFrom(Calls.create(mark, attempt))
                                             .build())
                                     .getSucceeded();
                         } catch (StatusRuntimeException e) {
                             if (Calls.refused(e.getStatus())) {
                                 assertThat(patient(client)
                                                 .range(Calls.get(mark).build())
-                                                .getCount())
+                                                .getKvsList())
                                         .as("writes that took effect, and were refused with %s", e.getStatus())
-                                        .isZero();
+                                        .noneMatch(pair -> pair.getValue().equals(attempt));
                             }
                             throw e;
                         }
