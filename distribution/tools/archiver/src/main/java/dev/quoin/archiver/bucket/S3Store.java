@@ -288,8 +288,7 @@ public final class S3Store implements ObjectApi {
             throw e;
         }
         // Amazon's times are whole seconds, and the SDK loses the order of a version and a marker. The stable sort lets
-        // the
-        // version count then, because a file too many does an archive no harm.
+        // the version count then, because a file too many does an archive no harm.
         List<Version> versions = new ArrayList<>();
         page.versions().forEach(it -> versions.add(new Version(it.key(), it.versionId(), it.lastModified(), null)));
         page.deleteMarkers()
