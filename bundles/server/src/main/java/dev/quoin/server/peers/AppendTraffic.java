@@ -83,7 +83,8 @@ public final class AppendTraffic {
     private synchronized void appendSent(Message message, long bytes, long now) {
         sent.add(bytes, now);
         RoundTrips trips = follower(message.to());
-        if (!trips.timing) {
+        // A follower may leave an empty append unanswered, and its round trip would then last until the next write.
+        if (!trips.timing && !message.entries().isEmpty()) {
             trips.timing = true;
             trips.timedIndex = message.index() + message.entries().size();
             trips.sentNanos = now;
