@@ -21,6 +21,7 @@ import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.LevelSettings;
+import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.Versions;
@@ -155,8 +156,12 @@ final class EtcdServer implements AutoCloseable {
         services.pipeline().scheduleEssential("raft ticks", options.raft().heartbeatMillis(), loop()::tick);
         services.start(events::ready);
         timer.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
-        timer.every(
-                LogTrimmer.INTERVAL_MILLIS, () -> loop().trimLog(state.store().sizeInUse()));
+        boolean longerLogWanted = options.raft().catchUpEntries() > MemberConfig.DEFAULT_CATCH_UP_ENTRIES;
+        LogTrimmer.schedule(
+                timer,
+                longerLogWanted,
+                peers::allActive,
+                () -> loop().trimLog(state.store().sizeInUse()));
         integrity.start(timer);
         timer.every(LOOK_MILLIS, this::stopIfStoreFailed);
         timer.every(LOOK_MILLIS, this::lookForDatabase);

@@ -105,6 +105,10 @@ final class PeerPath implements AutoCloseable {
         return peers.active();
     }
 
+    boolean allActive() {
+        return peers.allActive();
+    }
+
     AppendTraffic traffic() {
         return traffic;
     }

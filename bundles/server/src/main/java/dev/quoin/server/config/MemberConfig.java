@@ -5,6 +5,8 @@ public @interface MemberConfig {
 
     String PID = "dev.quoin.member";
 
+    long DEFAULT_CATCH_UP_ENTRIES = 5000;
+
     String name() default "default";
 
     String data$_$dir() default "";
@@ -15,7 +17,7 @@ public @interface MemberConfig {
 
     long snapshot$_$count() default 0;
 
-    long snapshot$_$catchup$_$entries() default 5000;
+    long snapshot$_$catchup$_$entries() default DEFAULT_CATCH_UP_ENTRIES;
 
     long heartbeat$_$interval() default 100;
 

@@ -2,16 +2,18 @@ package dev.quoin.server.raft;
 
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.Status;
+import dev.quoin.server.concurrent.MemberExecutors.Timer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps the log in memory in proportion to a small store. A log that is larger than the store saves a follower nothing, because a
  * snapshot is then the smaller transfer. Raft's thread.
  *
  * <p>Only a leader knows what the followers lack, and any member may be the next leader. So every member keeps what it has applied
- * since its last run.
+ * since its last run, and skips its runs while another member is unreachable.
  */
 public final class LogTrimmer {
-    public static final long INTERVAL_MILLIS = 60_000;
+    private static final long INTERVAL_MILLIS = 60_000;
 
     /** Even the snapshot of an empty store costs several syncs, so this much of the log is always worth keeping. */
     static final long KEPT_BYTES_MIN = 8L << 20;
@@ -19,6 +21,18 @@ public final class LogTrimmer {
     private long appliedAtLastRun;
 
     LogTrimmer() {}
+
+    /** Schedules the runs, unless the operator has asked for a longer log than the default. */
+    public static void schedule(Timer timer, boolean longerLogWanted, BooleanSupplier allReachable, Runnable trim) {
+        if (longerLogWanted) {
+            return;
+        }
+        timer.every(INTERVAL_MILLIS, () -> {
+            if (allReachable.getAsBoolean()) {
+                trim.run();
+            }
+        });
+    }
 
     /** @param lastUnneeded the last index that a saved snapshot covers and no backup needs */
     void trim(Raft raft, long lastUnneeded, long storeBytes) {

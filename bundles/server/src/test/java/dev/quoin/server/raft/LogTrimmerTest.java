@@ -7,9 +7,13 @@ import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.Status;
 import dev.quoin.api.raft.Status.Progress;
 import dev.quoin.api.raft.Status.ProgressState;
+import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedRaft;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +41,16 @@ class LogTrimmerTest {
             trimmer.trim(raft, unneeded, storeMib << 20);
         }
         assertThat(raft.compacted).as(why).isEqualTo(dropped);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true, 1", "false, false, 0", "true, true, 0"})
+    void runsUnlessALongerLogIsWantedOrAMemberIsAway(boolean longerLogWanted, boolean allReachable, int expected) {
+        ManualExecutors executors = new ManualExecutors(new ManualClock());
+        AtomicInteger runs = new AtomicInteger();
+        LogTrimmer.schedule(executors.timer("timer"), longerLogWanted, () -> allReachable, runs::incrementAndGet);
+        executors.pass(Duration.ofMinutes(1));
+        assertThat(runs).hasValue(expected);
     }
 
     @Test
