@@ -85,7 +85,7 @@ public record Booted(
     /** The version of the cluster: as the directory has it, or else of the one that is being joined. */
     public Optional<Version> clusterVersion() throws IOException {
         Optional<Version> stored = VersionState.storedVersion(store);
- return stored.isPresent() ? stored : stateFile.joinedVersion().flatMap(Version::parse);
+        return stored.isPresent() ? stored : stateFile.joinedVersion().flatMap(Version::parse);
     }
 
     /** The release asked for, or else that of the {@link #clusterVersion}, or else 3.5. */

@@ -152,7 +152,10 @@ class JoinTest {
             killed.kill();
         }
         Program member = closedLater(Program.start(command, directory.resolve("a.log")));
-        member.await("its promotion", () -> Http.succeeds(own + "/readyz") && !etcd.print("member", "list").contains("true"));
+        member.await(
+                "its promotion",
+                () -> Http.succeeds(own + "/readyz")
+                        && !etcd.print("member", "list").contains("true"));
         etcd.print("put", "k", "w", "--user=root:ripe-plum");
         assertThat(etcd.print("member", "list").lines()).hasSize(2).allMatch(line -> line.endsWith("false"));
         assertThat(Http.get(own + "/version")).contains("\"etcdserver\":\"3.4");

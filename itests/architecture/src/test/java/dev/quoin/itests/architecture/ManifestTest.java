@@ -153,7 +153,8 @@ final class ManifestTest {
         SoftAssertions.assertSoftly(softly -> bundle.imports().stream()
                 .filter(name -> name.startsWith("dev.quoin."))
                 .filter(name -> !(name.equals("dev.quoin.client") && CLIENTS.contains(bundle.name())))
-                .filter(name -> !(name.equals("dev.quoin.embedded") && bundle.name().equals("spring")))
+                .filter(name ->
+                        !(name.equals("dev.quoin.embedded") && bundle.name().equals("spring")))
                 .forEach(name -> softly.assertThat(name)
                         .satisfiesAnyOf(
                                 contract -> assertThat(!library && contract.startsWith("dev.quoin.api."))

@@ -35,7 +35,10 @@ final class PortabilityTest {
         return List.of(
                 Rule.of("FileModes", "PosixFilePermission|supportedFileAttributeViews"),
                 // The Spring starter embeds no library, and writes its files anew at each start.
-                Rule.of("FileOperations.rename or link", "ATOMIC_MOVE|\\.renameTo\\(|Files\\.createLink\\(", "BundleFiles"),
+                Rule.of(
+                        "FileOperations.rename or link",
+                        "ATOMIC_MOVE|\\.renameTo\\(|Files\\.createLink\\(",
+                        "BundleFiles"),
                 Rule.of(
                         "FileOperations.syncFile or syncDirectory",
                         "FileChannel\\.open\\([^,;{]*(,\\s*[\\w.]*READ)?\\)\\) \\{\\s*\\w+\\.force\\("),
