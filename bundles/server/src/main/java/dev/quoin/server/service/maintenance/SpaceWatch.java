@@ -27,11 +27,6 @@ public final class SpaceWatch implements Runnable {
     /** The other members are asked at once, and then in every fifth run. */
     static final int RUNS_BETWEEN_QUESTIONS = 5;
 
-    /** With this much free, the disk is asked only in every tenth run: the member cannot fill it in that time. */
-    static final long AMPLE_BYTES = 4L << 30;
-
-    static final int RUNS_BETWEEN_AMPLE_READINGS = 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
 
     private final LongSupplier freeBytes;
@@ -42,8 +37,6 @@ public final class SpaceWatch implements Runnable {
     private final NoSpaceAlarm alarm;
     private volatile boolean diskFull;
     private int pauseRuns;
-    private long usable;
-    private long runs;
 
     /** The size of the log when the disk last had room, or an alarm was last in force. */
     private long logBytesBefore;
@@ -74,11 +67,7 @@ public final class SpaceWatch implements Runnable {
 
     @Override
     public void run() {
-        // The greatest long stands for a reading that failed.
-        boolean ample = usable >= AMPLE_BYTES && usable != Long.MAX_VALUE;
-        if (runs++ % RUNS_BETWEEN_AMPLE_READINGS == 0 || !ample) {
-            usable = freeBytes.getAsLong();
-        }
+        long usable = freeBytes.getAsLong();
         if (usable < RESERVE_BYTES && !diskFull) {
             LOG.atWarn()
                     .addKeyValue("usable-bytes", usable)

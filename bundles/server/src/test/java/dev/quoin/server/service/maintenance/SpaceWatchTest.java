@@ -19,7 +19,6 @@ import dev.quoin.server.proposal.NoSpaceAlarm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,21 +68,6 @@ class SpaceWatchTest {
         assertThat(scripted.proposed()).hasSize(alarms);
         assertThat(conditions.page()).isEqualTo("LOW_SPACE\n");
         assertThat(meters.gauge("quoin_server_disk_nearly_full")).isOne();
-    }
-
-    @Test
-    void aDiskWithAmpleRoomIsAskedOnceASecond() {
-        AtomicInteger readings = new AtomicInteger();
-        SpaceWatch counted =
-                watch(() -> readings.incrementAndGet() == 1 ? SpaceWatch.AMPLE_BYTES : 0, true, new CountedMeters());
-        for (int i = 0; i < SpaceWatch.RUNS_BETWEEN_AMPLE_READINGS; i++) {
-            counted.run();
-        }
-        assertThat(readings).hasValue(1);
-        counted.run();
-        assertThat(conditions.page()).contains("LOW_SPACE");
-        counted.run();
-        assertThat(readings).hasValue(3);
     }
 
     @Test
