@@ -28,6 +28,8 @@ final class Session implements AutoCloseable {
     /** What etcd's log says of a conf change that it drops, and of a health check that ran out of time. */
     private static final Pattern GIVEN_UP = Pattern.compile("ignoring conf change|/health error; QGET failed");
 
+    private static final int ATTEMPTS_MAX = 10;
+
     private final Server server;
     private final ManagedChannel channel;
     private final Calls calls;
@@ -68,13 +70,14 @@ final class Session implements AutoCloseable {
      * comes in between: its client hears nothing, ever. Its health page waits for an entry of the log, but only a second.
      */
     private String take(Step step) throws IOException, InterruptedException {
-        while (true) {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             long before = givenUp();
             String answer = takeOnce(step);
             if (givenUp() == before) {
                 return answer;
             }
         }
+        throw new AssertionError("the server gave up " + ATTEMPTS_MAX + " times on " + step + "; " + server.tail());
     }
 
     private long givenUp() throws IOException {
