@@ -38,6 +38,7 @@ final class QuoinUpgradeTest {
     private String earlierVersion;
     private Cluster cluster;
     private Program archiver;
+    private UpgradeDeployment deployment;
 
     @AfterEach
     void stop() {
@@ -60,12 +61,23 @@ final class QuoinUpgradeTest {
         rollForwardBackAndForward("e1b16f58", "1.0.0");
     }
 
+    @Test
+    void rollingFromRelease110AndBackLosesNothingAndKeepsTheDeployment() throws Exception {
+        deployment = new UpgradeDeployment(directory.resolve("deployment"), home("38322e2e"), ROOT);
+        rollForwardBackAndForward("38322e2e", "1.1.0");
+    }
+
+    private static Path home(String release) {
+        Path home = Path.of("target/releases", release).toAbsolutePath();
+        assertThat(home).as("run itests/compat/releases/build %s", release).isDirectory();
+        return home;
+    }
+
     private void rollForwardBackAndForward(String release, String version) throws Exception {
         boolean numbered = !version.equals(UNNUMBERED);
         String announced = Pattern.quote(numbered ? version : "pre-1.0");
         earlierVersion = version;
-        earlier = Path.of("target/releases", release).toAbsolutePath();
-        assertThat(earlier).as("run itests/compat/releases/build %s", release).isDirectory();
+        earlier = home(release);
         boolean hasArchiver = Files.exists(earlier.resolve("system/dev/quoin/archive"));
         long lease = startCluster();
         Server first = cluster.member(0);
@@ -90,6 +102,9 @@ final class QuoinUpgradeTest {
                 }
             }
             assertUpgraded(first);
+            if (deployment != null) {
+                deployment.apply(Distribution.HOME, cluster, 2);
+            }
 
             archiver.stop();
             startArchiver(Distribution.HOME);
@@ -106,6 +121,9 @@ final class QuoinUpgradeTest {
                 restart(member, earlier, load);
             }
             assertThat(earlierQuoin(first, "bundles")).containsPattern(UPDATED_V3);
+            if (deployment != null) {
+                deployment.rollBack(earlier, cluster);
+            }
 
             boolean permanent = removeTtl(first);
             assertThat(permanent).isEqualTo(release.equals("a66e5eef"));
@@ -156,6 +174,9 @@ final class QuoinUpgradeTest {
                         .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=500"));
         for (int i = 0; i < ENGINES.size(); i++) {
             cluster.member(i).flags("--storage-backend=" + ENGINES.get(i));
+            if (deployment != null) {
+                cluster.member(i).flags(deployment.memberFlag());
+            }
         }
         Server first = cluster.start().member(0);
         first.await("the cluster version", () -> first.page("/version").contains("\"etcdcluster\":\"3.5"));
@@ -165,9 +186,12 @@ final class QuoinUpgradeTest {
         first.print("role", "add", "writer");
         first.print("role", "grant-permission", "writer", "readwrite", UpgradeLoad.PREFIX, "--prefix");
         first.print("user", "grant-role", UpgradeLoad.USER, "writer");
-        // Shorter than the test, so that it lasts only while it is renewed.
-        String granted = first.print("lease", "grant", "60");
         first.print("auth", "enable");
+        if (deployment != null) {
+            deployment.apply(earlier, cluster, 1);
+        }
+        // Shorter than the test, so that it lasts only while it is renewed.
+        String granted = first.print(ROOT, "lease", "grant", "60");
         return Long.parseLong(granted.split(" ", -1)[1], 16);
     }
 
@@ -178,6 +202,9 @@ final class QuoinUpgradeTest {
         member.program(home.resolve("bin/etcd")).start();
         load.awaitMore();
         load.assertStored(member);
+        if (deployment != null) {
+            deployment.assertInForce(member);
+        }
     }
 
     /** Runs the manual's command. */
