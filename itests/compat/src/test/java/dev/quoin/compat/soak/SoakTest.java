@@ -1,0 +1,128 @@
+package dev.quoin.compat.soak;
+
+import static dev.quoin.itests.support.Server.Kind.QUOIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three members serve the load and are measured every minute. The other two are restarted, which would hide their leaks. The first third
+ * of the run fills the caches and the WAL, and the last third may hold no more than the second. The minutes are counted in updates, so a
+ * slow machine takes longer for the same work.
+ */
+@Tag("long")
+final class SoakTest {
+    /** A third of an hour writes 384 MB, so it includes a whole cycle of the WAL. */
+    private static final int MINUTES = Integer.getInteger("soak.minutes", 60);
+
+    private static final int MINUTES_BETWEEN_RESTARTS = 3;
+
+    private record Sample(int minute, Server member, Resource resource, double value) {}
+
+    private final List<Sample> samples = new ArrayList<>();
+
+    @Test
+    void whatAMemberHoldsLevelsOff(@TempDir Path directory) throws IOException {
+        try (Cluster cluster = Cluster.of(directory, Collections.nCopies(5, QUOIN), SoakTest::configure)) {
+            List<Server> measured = List.copyOf(cluster.start().members().subList(0, 3));
+            cluster.moveLeaderTo(cluster.member(0));
+            SoakLoad load = SoakLoad.start(measured);
+            try (load) {
+                for (int minute = 0; minute < MINUTES; minute++) {
+                    if (minute % MINUTES_BETWEEN_RESTARTS == 1) {
+                        restart(cluster, minute / MINUTES_BETWEEN_RESTARTS);
+                    }
+                    load.awaitUpdates((minute + 1L) * SoakLoad.UPDATES_A_MINUTE);
+                    measure(minute, measured);
+                }
+            }
+            System.out.printf("%s updates, %s visits, failed: %s%n", load.updates, load.visits, load.failures);
+            assertLevel(measured);
+            assertThat(load.visits.get()).isGreaterThan(load.updates.get() / 5);
+            assertThat(load.failures).as("failed calls").hasSizeLessThan(load.updates.intValue() / 100);
+            assertNothingIsLeft(cluster);
+        }
+    }
+
+    private static void configure(Server member) {
+        member.flags("--auto-compaction-retention=30s").variable("QUOIN_JAVA_OPTS", "-XX:NativeMemoryTracking=summary");
+    }
+
+    /** Stops or kills a leader or a follower. The first member leads again afterwards, because a leader holds more than a follower. */
+    private static void restart(Cluster cluster, int number) throws IOException {
+        Server member = cluster.member(3 + number % 2);
+        if (number % 3 != 0) {
+            cluster.moveLeaderTo(member);
+        }
+        if (number % 4 < 2) {
+            assertThat(member.stop()).isZero();
+        } else {
+            member.kill();
+        }
+        member.start();
+        cluster.moveLeaderTo(cluster.member(0));
+    }
+
+    private void measure(int minute, List<Server> members) throws IOException {
+        StringBuilder line = new StringBuilder("minute " + (minute + 1));
+        for (Resource resource : Resource.values()) {
+            line.append("; ").append(resource.label).append(':');
+            for (Server member : members) {
+                double value = resource.of(member);
+                samples.add(new Sample(minute, member, resource, value));
+                line.append(' ').append(Math.round(value));
+            }
+        }
+        System.out.println(line);
+    }
+
+    private void assertLevel(List<Server> members) {
+        SoftAssertions softly = new SoftAssertions();
+        for (Resource resource : Resource.values()) {
+            for (Server member : members) {
+                double second = mean(member, resource, 1);
+                double last = mean(member, resource, 2);
+                String line = "%s of %s, by thirds: %.1f, %.1f, %.1f"
+                        .formatted(resource.label, member.name(), mean(member, resource, 0), second, last);
+                System.out.println(line);
+                softly.assertThat(last).as(line).isPositive().isLessThanOrEqualTo(second + resource.tolerance);
+            }
+        }
+        softly.assertAll();
+    }
+
+    private double mean(Server member, Resource resource, int third) {
+        return samples.stream()
+                .filter(sample -> sample.member() == member && sample.resource() == resource)
+                .filter(sample -> sample.minute() * 3 / MINUTES == third)
+                .mapToDouble(Sample::value)
+                .average()
+                .orElseThrow();
+    }
+
+    /** Every member has removed the visitors' locks and watchers, and has the same compacted history. */
+    private static void assertNothingIsLeft(Cluster cluster) {
+        for (Server member : cluster.members()) {
+            member.await(
+                    "no locks",
+                    () -> member.print("get", SoakLoad.LOCKS, "--prefix").isBlank());
+            member.awaitAnswer("/metrics", "\netcd_debugging_mvcc_watcher_total 0\n");
+        }
+        // A compaction between two members' answers makes them differ, and the last one compacts the newest revision.
+        Await.that("equal hashes").untilAsserted(() -> {
+            Cluster.put(cluster.member(0), "last", "x");
+            assertThat(cluster.hash()).containsPattern("compacted to [1-9]");
+        });
+    }
+}
