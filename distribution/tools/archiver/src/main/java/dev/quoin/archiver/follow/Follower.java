@@ -44,7 +44,7 @@ final class Follower {
 
     private final Spool spool;
     private final MergedParts parts;
-    private final Checkpoints checkpoints;
+    private final ProgressRecorder recorder;
     private final LogSource source;
     private final Bases bases;
     private final Inspections inspections;
@@ -102,7 +102,7 @@ final class Follower {
         retention = settings.retentionMillis(found);
         readAt = began;
         flushedAt = began - UNMERGED_FLUSH_NANOS;
-        checkpoints = new Checkpoints(manifest, retention, clock);
+        recorder = new ProgressRecorder(manifest, retention, clock);
         Point end = catalog.end();
         start = Math.max(end.index(), timeline.index());
         received = timeline.index() == start
@@ -114,7 +114,7 @@ final class Follower {
             moveTo(opened.position(), Continuity.find(source, opened.position()));
         } else {
             receivedUntil = timeline.completeUntil();
-            checkpoints.resume(new Checkpoints.Stored(owner.timeline(), segments.flushed(), receivedUntil));
+            recorder.resume(new ProgressRecorder.Stored(owner.timeline(), segments.flushed(), receivedUntil));
             resume(store, catalog, timeline);
         }
         inspections = new Inspections(spool, manifest, clock, run.failures);
@@ -215,7 +215,7 @@ final class Follower {
         }
         spool.advance();
         recoverFromLoss();
-        bases.store(new Position(owner.timeline(), start), checkpoints.position(), spool.failing());
+        bases.store(new Position(owner.timeline(), start), recorder.position(), spool.failing());
     }
 
     private ReadLogResponse read() throws IOException {
@@ -364,8 +364,8 @@ final class Follower {
             hashes.accept();
             hashIndex = 0;
         }
-        Checkpoints.Checkpoint point = new Checkpoints.Checkpoint(
-                new Checkpoints.Stored(owner.timeline(), segments.flushed(), receivedUntil),
+        ProgressRecorder.Progress point = new ProgressRecorder.Progress(
+                new ProgressRecorder.Stored(owner.timeline(), segments.flushed(), receivedUntil),
                 received,
                 lastRequest,
                 hashes.recorded(),
@@ -374,14 +374,14 @@ final class Follower {
                 clocks.errors(),
                 reachable && !last);
         boolean merging = segments.mergeIsDue();
-        spool.add(store -> checkpoints.write(store, point, merging));
+        spool.add(store -> recorder.write(store, point, merging));
         flushedAt = clock.nanos();
         segments.mergeIfDue();
     }
 
     /** Returns the end of the stored log. */
     Point stored() {
-        return checkpoints.point();
+        return recorder.point();
     }
 
     boolean reachable() {

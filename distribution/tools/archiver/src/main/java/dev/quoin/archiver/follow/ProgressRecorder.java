@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records in the manifest how far the stored log reaches. Only the spool's thread writes, and any thread may read. */
-final class Checkpoints {
+final class ProgressRecorder {
     /** Each manifest in a bucket is a new file, so progress that the segments' names also show is recorded this seldom. */
     private static final long BUCKET_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -37,7 +37,7 @@ final class Checkpoints {
      *
      * @param following whether it goes on reading the log
      */
-    record Checkpoint(
+    record Progress(
             Stored reach,
             LogPoint last,
             Timeline.@Nullable Request request,
@@ -47,7 +47,7 @@ final class Checkpoints {
             List<ClockError> clockErrors,
             boolean following) {}
 
-    Checkpoints(ManifestWriter manifest, long retention, Clock clock) {
+    ProgressRecorder(ManifestWriter manifest, long retention, Clock clock) {
         this.manifest = manifest;
         this.retention = retention;
         this.clock = clock;
@@ -59,8 +59,8 @@ final class Checkpoints {
         stored = found;
     }
 
-    /** Takes a checkpoint whose segments are stored. If it is urgent, a bucket's manifest does not wait for the interval. */
-    void write(ArchiveStore store, Checkpoint point, boolean urgent) throws IOException {
+    /** Records progress whose segments are stored. If it is urgent, a bucket's manifest does not wait for the interval. */
+    void write(ArchiveStore store, Progress point, boolean urgent) throws IOException {
         Manifest before = manifest.get();
         boolean quiet = store.isBucket() && point.following();
         long until = point.reach().until();
@@ -82,7 +82,7 @@ final class Checkpoints {
         return hash == null ? -1 : hash.base();
     }
 
-    private Manifest apply(Manifest before, Checkpoint point, long until, boolean quiet) {
+    private Manifest apply(Manifest before, Progress point, long until, boolean quiet) {
         ArchiveFile base = point.base();
         Timeline timeline = before.timeline(point.reach().timeline()).orElseThrow();
         return (before.hadBase() || base == null ? before : before.withOldest(base.position()))
