@@ -740,7 +740,7 @@ libraries = io.grpc.*;provider=quoin,\
     org.apache.felix.cm.json.*;org.h2.*;org.xbill.*;picocli.*;bundle-version=0
 Import-Package: !org.jspecify.annotations,$<libraries>,*
 -fixupmessages.libraries: "Unused Import-Package instructions"
-# Our packages grow in the micro version, so the lower bound of an import includes it.
+# Our packages have also grown in micro versions, so the lower bound of an import includes the micro version.
 floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
 -consumer-policy: $<range;[$<floor>,+)>
 -provider-policy: $<range;[$<floor>,=+)>

@@ -15,6 +15,12 @@
  *
  * <p>Requests enter through {@link BundleMember} from other bundles, and through {@link ClientRoutes} and
  * {@link PeerRoutes} over HTTP.
+ *
+ * <h2>Readiness</h2>
+ *
+ * <p>The backend and the commit index are written late, so only an entry that the member proposed after its start, once
+ * applied, proves that it has caught up. Until then {@code Member} refuses every request, and the ports and the
+ * in-process channel hold requests at a gate. The service {@code Ready} is registered while the member serves.
  */
 @NullMarked
 package dev.quoin.server;

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/fidelity.md} names tests that there are. */
+/** {@code itests/fidelity.md} names only tests that exist. */
 final class FidelityPageTest {
-    private static final Path PAGE = BuiltBundle.ROOT.resolve("distribution/docs/fidelity.md");
+    private static final Path PAGE = BuiltBundle.ROOT.resolve("itests/fidelity.md");
     private static final int ROWS_MIN = 60;
     private static final int CELLS = 3;
     private static final Set<String> TESTS = Set.of("Test", "ParameterizedTest", "Property");

@@ -131,7 +131,7 @@ final class ManifestTest {
         }
     }
 
-    /** A package grows in its micro version: with an older one, a bundle would resolve and then miss a class. */
+    /** Packages have also grown in micro versions. With an older one, a bundle would resolve and then miss a class. */
     @ParameterizedTest
     @MethodSource("bundles")
     void importsExcludeOlderVersionsOfOurPackages(BuiltBundle bundle) throws IOException {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,5 +71,17 @@ final class TidyTest {
         assertThat(readme).exists();
         List<String> lines = Files.readAllLines(readme);
         assertThat(lines.stream().filter(line -> line.startsWith("## "))).containsExactlyElementsOf(HEADINGS);
+    }
+
+    @Test
+    void theOverviewLinksToEveryBundle() throws IOException {
+        Path parent = BuiltBundle.ROOT.resolve("bundles");
+        List<String> links = bundles().stream()
+                .map(BuiltBundle::directory)
+                .filter(directory -> directory.startsWith(parent))
+                .map(directory -> "](" + directory.getFileName() + "/README.md)")
+                .toList();
+        assertThat(links).isNotEmpty();
+        assertThat(parent.resolve("README.md")).content().contains(links);
     }
 }

@@ -180,9 +180,9 @@ final class QuoinUpgradeTest {
         load.assertStored(member);
     }
 
-    /** Runs the manual's command. */
+    /** Runs the command of {@code early-builds.md}. */
     private static void prepareToGoBack(Server member, String release) throws IOException {
-        String page = Files.readString(Path.of("../../distribution/docs/upgrading-quoin.md"));
+        String page = Files.readString(Path.of("../../distribution/early-builds.md"));
         String command = page.split("To `" + release + "`.*:\n\n", -1)[1].split("\n\n", -1)[0];
         Program.output("sh", "-c", command.replace("DATA_DIR", member.data().toString()));
     }
