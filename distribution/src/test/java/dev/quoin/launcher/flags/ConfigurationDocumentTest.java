@@ -9,8 +9,13 @@ import dev.quoin.settings.flags.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The tables of {@code docs/configuration.md} are those of {@code flags.txt}; {@code -Drewrite} rewrites them. */
@@ -29,42 +34,85 @@ class ConfigurationDocumentTest {
     }
 
     private static String tables() {
+        List<Flag> flags = List.copyOf(FlagTable.load().all());
         StringBuilder out = new StringBuilder();
-        String group = "";
-        for (Flag flag : FlagTable.load().all()) {
-            if (!flag.group().equals(group)) {
-                group = flag.group();
-                out.append("\n## ").append(group).append("\n\n");
-                out.append("| flag | kind | levels | default | property of | key in the file | status | meaning |\n");
-                out.append("|---|---|---|---|---|---|---|---|\n");
+        for (String group : flags.stream().map(Flag::group).distinct().toList()) {
+            out.append("\n## ").append(group).append("\n");
+            List<Flag> rows = new ArrayList<>();
+            Map<String, List<String>> lists = new TreeMap<>();
+            for (Flag flag : flags.stream().filter(each -> each.group().equals(group)).toList()) {
+                String sentence = sharedSentence(flag, flags);
+                if (sentence.isEmpty()) {
+                    rows.add(flag);
+                } else {
+                    lists.computeIfAbsent(sentence, key -> new ArrayList<>()).add("`" + flag.name() + "`");
+                }
             }
-            row(out, flag);
+            if (!rows.isEmpty()) {
+                out.append("\n| flag | kind | default | meaning | notes |\n|---|---|---|---|---|\n");
+                rows.forEach(flag -> out.append(row(flag)));
+            }
+            lists.forEach((sentence, names) -> out.append("\n" + sentence.formatted(String.join(", ", names)) + "\n"));
         }
         return out.toString();
     }
 
-    private static void row(StringBuilder out, Flag flag) {
+    /** Returns the format of a sentence that says all about this flag and others like it, or nothing if it needs a row. */
+    private static String sharedSentence(Flag flag, List<Flag> flags) {
+        if (flag.kind() == Kind.BOOLS && notes(flag).equals("ignored; no PID; no key")) {
+            return "%s: " + flag.help() + " They take any value after `=`, or none, and have no key in the file.";
+        }
+        if (flags.stream().anyMatch(current -> differsOnlyByPrefix(flag, current))) {
+            return "At " + levels(flag) + ", these are older names of the flags without `experimental-`: %s.";
+        }
+        return "";
+    }
+
+    private static boolean differsOnlyByPrefix(Flag older, Flag current) {
+        return older.name().equals("experimental-" + current.name())
+                && older.help().equals("Older name of --" + current.name() + ".")
+                && older.key().equals(older.name())
+                && older.kind() == current.kind()
+                && older.status() == current.status()
+                && older.places().equals(current.places())
+                && older.defaults().equals(current.defaults());
+    }
+
+    private static String row(Flag flag) {
+        String defaults = flag.defaults().entrySet().stream()
+                .map(ConfigurationDocumentTest::defaultText)
+                .collect(Collectors.joining(", "));
+        String kind = flag.kind().name().toLowerCase(Locale.ROOT);
+        return "| `%s` | %s | %s | %s | %s |\n".formatted(flag.name(), kind, defaults, flag.help(), notes(flag));
+    }
+
+    /** Lists only what differs from the usual flag, which the page describes above its tables. */
+    private static String notes(Flag flag) {
+        String key = flag.key().equals(flag.name()) ? "" : flag.key().isEmpty() ? "no key" : "key `" + flag.key() + "`";
+        return Stream.of(flag.status() == Flag.Status.IGNORED ? "ignored" : "", levels(flag), places(flag), key)
+                .filter(note -> !note.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String levels(Flag flag) {
+        // Level 3.3 also accepts the flags of 3.4.
+        Level first = flag.knownAt(Level.V3_3) ? Level.V3_3 : flag.first();
+        if (first == Level.V3_3 && flag.last() == Level.V3_7) {
+            return "";
+        }
+        return first == flag.last() ? first.toString() : first + "–" + flag.last();
+    }
+
+    private static String places(Flag flag) {
         String places = flag.places().entrySet().stream()
                 .map(place -> Configurations.PIDS.get(place.getKey())
                         + (place.getValue().equals(flag.name()) ? "" : " as `" + place.getValue() + "`"))
                 .collect(Collectors.joining(", "));
-        String defaults = flag.defaults().entrySet().stream()
-                .map(ConfigurationDocumentTest::defaultText)
-                .collect(Collectors.joining(", "));
-        String key = flag.key().equals(flag.name()) ? "" : flag.key().isEmpty() ? "none" : "`" + flag.key() + "`";
-        out.append(String.join(
-                        " | ",
-                        "| `" + flag.name() + "`",
-                        flag.kind() == Kind.BOOLS
-                                ? "obsolete"
-                                : flag.kind().name().toLowerCase(java.util.Locale.ROOT),
-                        flag.first() + (flag.last() == Level.V3_7 ? "–" : "–" + flag.last()),
-                        defaults,
-                        places,
-                        key,
-                        flag.status().name().toLowerCase(java.util.Locale.ROOT),
-                        flag.help()))
-                .append(" |\n");
+        return switch (places) {
+            case "" -> "no PID";
+            case "dev.quoin.member" -> "";
+            default -> places;
+        };
     }
 
     private static String defaultText(Map.Entry<Level, String> entry) {
