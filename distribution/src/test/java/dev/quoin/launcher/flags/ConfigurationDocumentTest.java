@@ -40,7 +40,8 @@ class ConfigurationDocumentTest {
             out.append("\n## ").append(group).append("\n");
             List<Flag> rows = new ArrayList<>();
             Map<String, List<String>> lists = new TreeMap<>();
-            for (Flag flag : flags.stream().filter(each -> each.group().equals(group)).toList()) {
+            for (Flag flag :
+                    flags.stream().filter(each -> each.group().equals(group)).toList()) {
                 String sentence = sharedSentence(flag, flags);
                 if (sentence.isEmpty()) {
                     rows.add(flag);
