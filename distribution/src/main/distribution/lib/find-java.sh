@@ -1,8 +1,10 @@
 # Sourced by the commands in bin (home is the distribution): sets $java, and from its release file $jvm, $version and $build.
 # The JVM (17 or newer) is QUOIN_JAVA, else the distribution's own in runtime/, else that of JAVA_HOME or the PATH.
 
+java_advice='set JAVA_HOME to the directory of a JDK 17 or newer'
 if [ -n "${QUOIN_JAVA:-}" ]; then
   java=$QUOIN_JAVA
+  java_advice='set QUOIN_JAVA to the bin/java of a JDK 17 or newer'
 elif [ -x "$home/runtime/bin/java" ]; then
   java=$home/runtime/bin/java
 elif [ -n "${JAVA_HOME:-}" ]; then
@@ -10,6 +12,10 @@ elif [ -n "${JAVA_HOME:-}" ]; then
 elif ! java=$(command -v java); then
   echo "${0##*/}: no java found: install a JDK 17 or newer, or set JAVA_HOME" >&2
   exit 1
+fi
+if [ ! -e "$java" ] && ! command -v "$java" >/dev/null; then
+  echo "${0##*/}: $java does not exist: $java_advice" >&2
+  exit 127
 fi
 
 # Asking the JVM would take half as long as a start.
@@ -32,3 +38,9 @@ else
   value=${value%%[!0-9]*}
   version=${value:-0}
 fi
+case $version in
+  [1-9] | 1[0-6])
+    echo "${0##*/}: $java is older than Java 17: $java_advice" >&2
+    exit 1
+    ;;
+esac

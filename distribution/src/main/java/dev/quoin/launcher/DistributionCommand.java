@@ -1,5 +1,6 @@
 package dev.quoin.launcher;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureList;
@@ -87,7 +88,7 @@ public final class DistributionCommand {
             } else if (++i < arguments.length) {
                 value = arguments[i];
             } else {
-                throw new Refusal(Form.USAGE, "no value for " + name);
+                throw new Refusal(Form.USAGE, name + " needs a value");
             }
             take(name, value);
         }
@@ -116,7 +117,7 @@ public final class DistributionCommand {
 
     private void write(PrintStream out) throws Refusal {
         if (output.toString().isEmpty()) {
-            throw new Refusal(Form.USAGE, "no --output");
+            throw new Refusal(Form.USAGE, "--output is required; give the name of the tarball to write");
         }
         List<String> chosen = FeatureList.chosen(from, features);
         int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(from, tools), nativeCrypto)
@@ -124,7 +125,7 @@ public final class DistributionCommand {
         try {
             out.println("wrote " + output + ": " + bundles + " bundles, " + Files.size(output) + " bytes");
         } catch (IOException e) {
-            throw new Refusal(Form.RAW, "cannot read " + output + ": " + e.getMessage());
+            throw new Refusal(Form.RAW, "cannot read " + output + ": " + FailureText.of(e, output));
         }
     }
 

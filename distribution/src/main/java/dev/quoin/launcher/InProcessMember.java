@@ -307,7 +307,7 @@ public final class InProcessMember implements AutoCloseable {
     public void close() throws IOException {
         try {
             if (!framework.stop()) {
-                throw new IllegalStateException("bundles are still not stopped");
+                throw new IllegalStateException("the member's bundles did not stop in time; a thread dump shows which one is blocked");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

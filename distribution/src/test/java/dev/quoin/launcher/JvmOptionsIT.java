@@ -204,6 +204,19 @@ class JvmOptionsIT {
         }
     }
 
+    @Test
+    void aMissingOrOldJavaIsRefusedWithTheVariableToSet() throws IOException {
+        mockJava("11", "");
+        Files.writeString(home.resolve("11/release"), "JAVA_VERSION=\"11.0.2\"\n");
+        Output old = run("etcd", "11", Map.of());
+        assertThat(old.text()).contains("11/bin/java is older than Java 17: set JAVA_HOME");
+        assertThat(old.status()).isEqualTo(1);
+
+        Output missing = run("quoin", "17", Map.of("QUOIN_JAVA", home.resolve("absent").toString()));
+        assertThat(missing.text()).contains("absent does not exist: set QUOIN_JAVA");
+        assertThat(missing.status()).isEqualTo(127);
+    }
+
     private static List<String> options(String program, String version, Map<String, String> variables)
             throws IOException {
         Output output = run(program, version, variables);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonObject;
 import dev.quoin.api.auth.AuditLog;
 import dev.quoin.api.env.Clock;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileModes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,8 +61,7 @@ class AuditFile implements AuditLog, AutoCloseable {
             log.append(ByteBuffer.allocate(0));
         } catch (IOException e) {
             throw new IOException(
-                    "--auth-audit-log: cannot write " + file + " ("
-                            + e.getClass().getSimpleName() + ")",
+                    "--auth-audit-log: cannot write " + file + ": " + FailureText.of(e, file),
                     e);
         }
         log.writer.setDaemon(true);

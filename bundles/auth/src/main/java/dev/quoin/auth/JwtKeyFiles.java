@@ -1,6 +1,7 @@
 package dev.quoin.auth;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class JwtKeyFiles {
             bytes = in.readNBytes(FILE_BYTES_MAX + 1);
         } catch (IOException e) {
             throw new IOException(
-                    "cannot read " + option + "=" + file + " (" + e.getClass().getSimpleName() + ")", e);
+                    "cannot read " + option + "=" + file + ": " + FailureText.of(e, file), e);
         }
         if (bytes.length == 0 || bytes.length > FILE_BYTES_MAX) {
             throw new IOException(option + "=" + file + " is empty or larger than 1 MiB");

@@ -45,11 +45,11 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
             int before = properties.size();
             properties.putAll(convert(entry.getKey(), entry.getValue()));
             if (properties.size() == before) {
-                throw invalid(entry.getKey(), "is there twice; case does not count");
+                throw invalid(entry.getKey(), "appears twice; names that differ only in case are the same, so keep one");
             }
         }
         if (properties.containsKey(FILE_NAME) || properties.containsKey("")) {
-            throw invalid(properties.containsKey("") ? "" : FILE_NAME, "is not allowed");
+            throw invalid(properties.containsKey("") ? "" : FILE_NAME, "is not allowed; remove it");
         }
         return new JsonConfiguration(
                 text, properties, object.getString(":configurator:policy", "").equals("force"));
@@ -90,7 +90,7 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
             throw invalid(name, "has an unknown type, or a value that does not fit it");
         }
         if (converted == null) {
-            throw invalid(name, "is null");
+            throw invalid(name, "is null; give it a value, or remove it");
         }
         if (!converted.values().stream().allMatch(result -> ConvertedValues.match(value, result))) {
             throw invalid(name, "has a value that does not fit its type");

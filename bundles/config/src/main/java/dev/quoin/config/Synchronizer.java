@@ -117,7 +117,7 @@ final class Synchronizer {
         following = true;
         polled.clear();
         if (!fits(entries)) {
-            report.problem("the prefix has more than " + (BYTES_MAX >> 20) + " MiB");
+            report.problem("the prefix has more than " + (BYTES_MAX >> 20) + " MiB; delete some of its keys");
             return;
         }
         Map<String, JsonConfiguration> next = new TreeMap<>();

@@ -95,7 +95,7 @@ final class SrvDiscovery {
                     resolved.put(new InetSocketAddress(address, url.port()), url);
                 }
             } catch (URISyntaxException | UnknownHostException | IllegalArgumentException e) {
-                throw new DiscoveryException("cannot resolve the peer URL " + text + ": " + e.getMessage(), e);
+                throw new DiscoveryException("cannot resolve the peer URL " + text + ": " + e.getMessage() + "; check --initial-advertise-peer-urls", e);
             }
         }
         return resolved;

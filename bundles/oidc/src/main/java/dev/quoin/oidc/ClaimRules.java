@@ -35,7 +35,7 @@ record ClaimRules(
         for (String audience : values(claims, audienceClaim)) {
             if (!trustedAudiences.isEmpty() && !audiences.contains(audience) && !trustedAudiences.contains(audience)) {
                 throw new BadJOSEException(
-                        "the claim " + audienceClaim + " also has " + audience + ", which is no trusted-audience");
+                        "the claim " + audienceClaim + " also has " + audience + ", which is not listed as a trusted-audience");
             }
         }
         for (Map.Entry<String, String> claim : required) {

@@ -56,7 +56,7 @@ record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCa
         Map<String, List<String>> options = new HashMap<>();
         for (String option : text.split(",", -1)) {
             String[] pair = option.strip().split("=", 2);
-            require(pair.length == 2 && NAMES.contains(pair[0]), "\"" + option + "\" sets none of " + NAMES);
+            require(pair.length == 2 && NAMES.contains(pair[0]), "the option \"" + option + "\" is not valid; write NAME=VALUE with one of the names " + NAMES);
             require(
                     !options.containsKey(pair[0]) || REPEATABLE.contains(pair[0]),
                     pair[0] + " is given twice; separate issuers with ;");
@@ -105,7 +105,7 @@ record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCa
     }
 
     private static Map.Entry<String, String> split(String pair, int at, String form) {
-        require(at > 0 && at < pair.length() - 1, "\"" + pair + "\" does not fit " + form);
+        require(at > 0 && at < pair.length() - 1, "\"" + pair + "\" must have the form " + form);
         return Map.entry(unescape(pair.substring(0, at)), unescape(pair.substring(at + 1)));
     }
 

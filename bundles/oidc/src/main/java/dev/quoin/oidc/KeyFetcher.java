@@ -86,7 +86,7 @@ final class KeyFetcher implements Callable<JWKSet> {
     public JWKSet call() throws IOException, ParseException {
         String url = issuer.jwksUrl().isEmpty() ? discover() : issuer.jwksUrl();
         if (!(get(url).get("keys") instanceof List<?> published)) {
-            throw new IOException(url + " is no key set: it lacks the array \"keys\"");
+            throw new IOException(url + " is not a key set: it lacks the array \"keys\"");
         }
         List<JWK> usable = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
@@ -137,7 +137,7 @@ final class KeyFetcher implements Callable<JWKSet> {
         String url = issuer.url().replaceFirst("/$", "") + "/.well-known/openid-configuration";
         Map<String, Object> document = get(url);
         if (!(document.get("issuer") instanceof String named) || !(document.get("jwks_uri") instanceof String keys)) {
-            throw new IOException(url + " is no discovery document: it lacks issuer or jwks_uri");
+            throw new IOException(url + " is not a discovery document: it lacks issuer or jwks_uri");
         }
         if (!named.equals(issuer.url())) {
             throw new WrongIssuerException("url must equal the claim iss, and is " + issuer.url() + ", but " + url

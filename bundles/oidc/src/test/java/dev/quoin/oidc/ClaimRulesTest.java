@@ -18,7 +18,7 @@ class ClaimRulesTest {
             audience=b | 'aud': ['x', 'b'] | user s
             audience=b | 'aud': 'x' | the claim aud needs one of [a, b], and has [x]
             audience=b | 'client_id': 'a' | the claim aud needs one of [a, b], and has []
-            trusted-audience=a | 'aud': ['a', 'x'] | the claim aud also has x, which is no trusted-audience
+            trusted-audience=a | 'aud': ['a', 'x'] | the claim aud also has x, which is not listed as a trusted-audience
             trusted-audience=x,trusted-audience=y | 'aud': ['a', 'x'] | user s
             trusted-audience=x | 'aud': 'x' | the claim aud needs one of [a], and has [x]
             require=n=7,require=ok=true | 'aud': 'a', 'n': 7, 'ok': true | user s

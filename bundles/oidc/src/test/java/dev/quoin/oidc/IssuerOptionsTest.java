@@ -32,7 +32,7 @@ class IssuerOptionsTest {
     @CsvSource(delimiter = '|', textBlock = """
             url=https://a.example                                                 | needs url and audience
             audience=etcd                                                         | needs url and audience
-            url=https://a.example,audience=etcd,claims=email                      | sets none of
+            url=https://a.example,audience=etcd,claims=email                      | is not valid; write NAME=VALUE
             url=https://a.example,audience=etcd,url=https://b.example             | separate issuers with ;
             url=https://a,audience=a;url=https://a,audience=b,ca-file=c           | given twice
             url=https://a.example,audience=a,audience=                            | needs url and audience

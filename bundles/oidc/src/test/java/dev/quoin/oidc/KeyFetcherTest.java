@@ -81,7 +81,7 @@ class KeyFetcherTest {
         assertThat(fetcher("").call().getKeys()).extracting(JWK::getKeyID).containsExactly("good");
 
         issuer.pages.put("/keys", "{\"error\": \"maintenance\"}");
-        assertThatThrownBy(fetcher("")::call).hasMessageContaining("no key set");
+        assertThatThrownBy(fetcher("")::call).hasMessageContaining("not a key set");
     }
 
     @ParameterizedTest

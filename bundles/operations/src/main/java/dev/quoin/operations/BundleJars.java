@@ -5,6 +5,7 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -149,7 +150,7 @@ record BundleJars(
             fallback.write(sources);
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot write " + fallback.file() + ": " + e, "Check free space and write permission.", e);
+                    "cannot write " + fallback.file() + ": " + FailureText.of(e, fallback.file()), "Check free space and write permission.", e);
         }
     }
 }

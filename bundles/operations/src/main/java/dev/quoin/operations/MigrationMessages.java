@@ -4,6 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.operations.Step.Amount;
+import dev.quoin.gocompat.os.FailureText;
 
 /** The texts that report a store migration to the user. */
 final class MigrationMessages {
@@ -25,7 +26,7 @@ final class MigrationMessages {
     }
 
     static String givenUp(BackendException cause) {
-        return cause.getMessage() + "; the store is unchanged";
+        return FailureText.of(cause) + "; the store is unchanged";
     }
 
     /** Whether the store stays on its engine. */

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
+import dev.quoin.gocompat.os.FailureText;
 import java.util.Collection;
 import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
@@ -50,9 +51,9 @@ final class FrameworkNotifier {
 
     /** @param closing whether the start was canceled, so that the failure is only logged */
     void notOpened(Throwable failure, boolean closing) {
-        String reason = failure instanceof LinkageError ? failure.toString() : String.valueOf(failure.getMessage());
+        String reason = FailureText.of(failure);
         if (isNew(reason)) {
-            LOG.atError().setCause(failure).log("failed to start the member: " + reason);
+            LOG.atError().setCause(FailureText.isComplete(failure) && !LOG.isDebugEnabled() ? null : failure).log("failed to start the member: " + reason);
         }
         if (!closing) {
             failed(reason);

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.config.MemberDependencies;
@@ -345,8 +346,7 @@ final class MemberSupervisor {
                 }
                 submit(() -> stop(NextMember.NONE), 0);
             }
-            // The message of a NoClassDefFoundError is only the name of the class.
-            String reason = cause instanceof Error ? cause.toString() : String.valueOf(cause.getMessage());
+            String reason = FailureText.of(cause);
             if (cause instanceof MemberEvents.RemovedException) {
                 LOG.warn("the member stops: {}", reason);
                 notifier.retired(reason);

@@ -103,7 +103,7 @@ final class RepairedLogTest {
                         .isInstanceOf(BootException.class)
                         .hasMessageContaining("the backend holds only those up to " + held)
                         .hasMessageContaining("there is no other member to have them")
-                        .hasMessageContaining("would help");
+                        .hasMessageContaining("Copy the WAL file back from a backup");
                 assertThat(damaged.bytes(SEGMENT))
                         .as("what is refused is left as it is")
                         .isEqualTo(damaged(record).bytes(SEGMENT));
@@ -121,7 +121,7 @@ final class RepairedLogTest {
                         .close())
                 .isInstanceOf(BootException.class)
                 .hasMessageContaining("a change of membership may be among the lost entries")
-                .hasMessageContaining("would help");
+                .hasMessageContaining("Copy the WAL file back from a backup");
     }
 
     @Test

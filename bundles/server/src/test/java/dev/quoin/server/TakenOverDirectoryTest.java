@@ -301,7 +301,7 @@ final class TakenOverDirectoryTest {
         assertThatThrownBy(() -> open(backend).close())
                 .isInstanceOf(BootException.class)
                 .hasMessageContaining("page 3 says that it is page")
-                .hasMessageContaining("copying the file back from a backup");
+                .hasMessageContaining("copy the file back from a backup");
         disk.flipBit(DATABASE, 3 << 12, 0);
         assertHolds(backend);
     }

@@ -6,6 +6,7 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.shell.commands.TextTable;
@@ -85,7 +86,7 @@ final class MemberTracker {
             Throwable cause = e.getCause();
             throw new OperationException(cause == null ? e.toString() : String.valueOf(cause.getMessage()), "", e);
         } catch (TimeoutException e) {
-            throw new OperationException("the member did not respond within " + seconds + " s", "", e);
+            throw new OperationException("the member did not respond within " + seconds + " s; see quoin:status", "", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OperationException("interrupted", "", e);
@@ -100,7 +101,7 @@ final class MemberTracker {
                 long bytes = SnapshotWriter.write(pinned.image(), file);
                 reply.done("wrote " + bytes + " bytes to " + file);
             } catch (IOException e) {
-                reply.failed(new MemberException("cannot write " + file + ": " + e.getMessage()));
+                reply.failed(new MemberException("cannot write " + file + ": " + FailureText.of(e, file)));
             }
         }
 

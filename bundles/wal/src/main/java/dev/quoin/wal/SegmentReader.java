@@ -84,7 +84,7 @@ final class SegmentReader {
         boolean whole = length <= size - offset - Frame.WORD_BYTES - padding;
         long bodyBytes = whole ? length + padding : size - offset - Frame.WORD_BYTES;
         if (bodyBytes > Integer.MAX_VALUE - Frame.WORD_BYTES) {
-            throw broken(false, "record of " + length + " bytes");
+            throw broken(false, "the record has the impossible length of " + length + " bytes");
         }
         fill(Frame.WORD_BYTES + (whole ? (int) bodyBytes : HEAD_BYTES_MAX));
         int from = at(offset) + Frame.WORD_BYTES;

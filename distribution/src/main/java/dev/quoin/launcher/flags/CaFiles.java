@@ -1,5 +1,6 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Level;
@@ -65,7 +66,7 @@ final class CaFiles {
             Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
             return Files.writeString(file, both, StandardCharsets.ISO_8859_1).toString();
         } catch (IOException e) {
-            throw new Refusal(Form.FATAL, "cannot combine " + first + " and " + second + " in " + file + ": " + e);
+            throw new Refusal(Form.FATAL, "cannot combine " + first + " and " + second + " in " + file + ": " + FailureText.of(e));
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.quoin.launcher.flags;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Kind;
@@ -89,7 +90,7 @@ final class ConfigFile {
         } catch (AccessDeniedException e) {
             throw new Refusal(Form.VERIFY, "open " + path + ": permission denied");
         } catch (IOException e) {
-            throw new Refusal(Form.VERIFY, "read " + path + ": " + e.getMessage());
+            throw new Refusal(Form.VERIFY, "read " + path + ": " + FailureText.of(e, path));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.framework;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
@@ -44,7 +45,7 @@ public final class ConfigurationFiles {
     public static Path directory(Path home, Map<String, String> environment) throws Refusal {
         String named = environment.getOrDefault(VARIABLE, "");
         if (!named.isEmpty() && !Files.isDirectory(Path.of(named))) {
-            throw new Refusal(Form.FATAL, VARIABLE + " is not a directory: " + named);
+            throw new Refusal(Form.FATAL, VARIABLE + " is not a directory: " + named + "; set it to the directory of the .cfg files, or unset it");
         }
         return named.isEmpty() ? home.resolve("etc") : Path.of(named);
     }
@@ -64,7 +65,7 @@ public final class ConfigurationFiles {
                 found.put(name.substring(0, name.length() - SUFFIX.length()), file);
             }
         } catch (IOException | DirectoryIteratorException e) {
-            throw new Refusal(Form.FATAL, "cannot read " + directory + ": " + e);
+            throw new Refusal(Form.FATAL, "cannot read " + directory + ": " + FailureText.of(e, directory));
         }
         found.remove("features");
         return found;
@@ -120,7 +121,7 @@ public final class ConfigurationFiles {
         try {
             properties.load(new StringReader(plainSyntax(text(file))));
         } catch (IOException | IllegalArgumentException e) {
-            throw new Refusal(Form.FATAL, "cannot read " + file + ": " + e);
+            throw new Refusal(Form.FATAL, "cannot read " + file + ": " + FailureText.of(e, file));
         }
         // As in Config Admin, keys that differ only in case are the same.
         Map<String, Object> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

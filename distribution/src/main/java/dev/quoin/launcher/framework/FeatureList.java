@@ -4,6 +4,7 @@ import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.gocompat.karaf.FeatureFile;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.gocompat.karaf.FeatureFile.Feature;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Settings;
@@ -43,7 +44,7 @@ public final class FeatureList {
                 known.putAll(FeatureFile.read(file));
             }
         } catch (IOException e) {
-            throw new Refusal(Form.FATAL, "cannot read features: " + e);
+            throw new Refusal(Form.FATAL, "cannot read the distribution's features: " + FailureText.of(e));
         }
         return new FeatureList(known);
     }
@@ -60,7 +61,7 @@ public final class FeatureList {
                 content.append(line.strip().startsWith("#") ? "" : line).append(' ');
             }
         } catch (IOException e) {
-            throw new Refusal(Form.FATAL, "cannot read " + CHOICE_FILE + ": " + e);
+            throw new Refusal(Form.FATAL, "cannot read " + CHOICE_FILE + ": " + FailureText.of(e) + "; restore the file, or name the features in QUOIN_FEATURES");
         }
         return names(content.toString());
     }
@@ -101,7 +102,7 @@ public final class FeatureList {
         }
         Feature feature = known.get(name);
         if (feature == null) {
-            throw new Refusal(Form.FATAL, "no feature " + Quoted.text(name) + " among " + names());
+            throw new Refusal(Form.FATAL, "the distribution has no feature " + Quoted.text(name) + "; choose from " + names());
         }
         for (String needed : feature.features()) {
             expand(needed, seen, bundles);
@@ -143,7 +144,7 @@ public final class FeatureList {
     public static Path jar(Path home, String url) throws Refusal {
         String[] part = url.startsWith("mvn:") ? url.substring("mvn:".length()).split("/", -1) : new String[0];
         if (part.length < 3 || part.length > 5) {
-            throw new Refusal(Form.FATAL, "not a mvn: URL of a bundle: " + url);
+            throw new Refusal(Form.FATAL, "a feature names the bundle " + url + "; write it as mvn:GROUP/ARTIFACT/VERSION in features/*.xml");
         }
         String type = part.length > 3 ? part[3] : "jar";
         String classifier = part.length > 4 ? "-" + part[4] : "";

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.packaging;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.CacheDirectory;
@@ -43,7 +44,7 @@ final class BundleCheck {
                 framework.waitForStop(STOP_MILLIS_MAX);
             }
         } catch (IOException | BundleException e) {
-            throw new Refusal(Form.RAW, "cannot check the bundles: " + e);
+            throw new Refusal(Form.RAW, "cannot check the bundles: " + FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Refusal(Form.RAW, "interrupted");

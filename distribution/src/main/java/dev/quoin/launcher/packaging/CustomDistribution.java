@@ -2,6 +2,7 @@ package dev.quoin.launcher.packaging;
 
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.gocompat.karaf.FeatureFile.Feature;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureList;
@@ -82,7 +83,7 @@ public final class CustomDistribution {
     public int write(Path tarball) throws Refusal {
         String root = tarball.getFileName().toString();
         if (!root.endsWith(SUFFIX)) {
-            throw new Refusal(Form.USAGE, "the tarball's name does not end with " + SUFFIX + ": " + tarball);
+            throw new Refusal(Form.USAGE, "the tarball's name " + tarball + " does not end with " + SUFFIX + "; correct --output");
         }
         root = root.substring(0, root.length() - SUFFIX.length());
         Map<String, Path> files = new TreeMap<>();
@@ -127,7 +128,7 @@ public final class CustomDistribution {
         } catch (AccessDeniedException e) {
             throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getFile() + ": permission denied");
         } catch (IOException e) {
-            throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getMessage());
+            throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + FailureText.of(e, tarball));
         }
         return bundles;
     }
@@ -214,7 +215,7 @@ public final class CustomDistribution {
 
     private static Path present(Path jar) throws Refusal {
         if (!Files.isReadable(jar)) {
-            throw new Refusal(Form.RAW, "bundle of a chosen feature is missing: " + jar);
+            throw new Refusal(Form.RAW, "a bundle of a chosen feature is missing: " + jar + "; leave its feature out of --features, or give a complete distribution in --from");
         }
         return jar;
     }

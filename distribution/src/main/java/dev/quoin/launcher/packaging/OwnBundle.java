@@ -1,6 +1,7 @@
 package dev.quoin.launcher.packaging;
 
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public record OwnBundle(Path jar, BundleEntry entry) {
                         .sorted()
                         .toList();
             } catch (IOException e) {
-                throw new Refusal(Form.RAW, "cannot read " + place + ": " + e);
+                throw new Refusal(Form.RAW, "cannot read " + place + ": " + FailureText.of(e, place));
             }
         }
         List<OwnBundle> bundles = new ArrayList<>();
@@ -58,7 +59,7 @@ public record OwnBundle(Path jar, BundleEntry entry) {
                     + (version == null ? "0.0.0" : version.strip());
             return new OwnBundle(jar, new BundleEntry(url, START_LEVEL));
         } catch (IOException e) {
-            throw new Refusal(Form.RAW, "cannot read " + jar + ": " + e.getMessage());
+            throw new Refusal(Form.RAW, "cannot read " + jar + ": " + FailureText.of(e, jar));
         }
     }
 }

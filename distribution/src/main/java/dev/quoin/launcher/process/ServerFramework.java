@@ -2,6 +2,7 @@ package dev.quoin.launcher.process;
 
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
@@ -238,7 +239,7 @@ public final class ServerFramework {
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         } catch (BundleException e) {
-            throw new Refusal(Form.FATAL, "framework does not start: " + e.getMessage());
+            throw new Refusal(Form.FATAL, "the OSGi framework does not start: " + e.getMessage());
         }
     }
 
@@ -255,8 +256,7 @@ public final class ServerFramework {
         } catch (IOException | IllegalArgumentException e) {
             throw new Refusal(
                     Form.FATAL,
-                    "cannot restore the bundles from before an unfinished deployment: " + e
-                            + "; correct that, or delete " + fallback.file() + " to start with the present bundles");
+                    "cannot restore the bundles from before an unfinished deployment: " + FailureText.of(e) + "; correct that, or delete " + fallback.file() + " to start with the present bundles");
         }
     }
 
@@ -326,7 +326,7 @@ public final class ServerFramework {
             bundle.start(Bundle.START_TRANSIENT | Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {
             if (!added.contains(bundle)) {
-                throw new Refusal(Form.FATAL, "bundle does not start: " + bundle + ": " + e.getMessage());
+                throw new Refusal(Form.FATAL, "the bundle " + bundle + " does not start: " + e.getMessage());
             }
             added.failed(bundle, e);
         }

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.update;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,7 +131,7 @@ public final class AddedBundles {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new Refusal(Refusal.Form.FATAL, "cannot read " + directory + ": " + e);
+            throw new Refusal(Refusal.Form.FATAL, "cannot read " + directory + ": " + FailureText.of(e, directory));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.update;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.update.UpdateNames;
@@ -48,7 +49,7 @@ public final class Updates {
     /** Installs a jar of the distribution. */
     public Bundle install(BundleContext context, Path jar, String location) throws Refusal {
         if (!Files.isReadable(jar)) {
-            throw new Refusal(Form.FATAL, "bundle of a chosen feature is missing: " + jar);
+            throw new Refusal(Form.FATAL, "a bundle of a chosen feature is missing: " + jar + "; install the distribution again, or remove that feature from etc/features.cfg" + " or QUOIN_FEATURES");
         }
         String prefix = UpdateNames.prefix(jar);
         boolean candidates = unused.stream().anyMatch(file -> name(file).startsWith(prefix));
@@ -107,7 +108,7 @@ public final class Updates {
         try {
             return UpdateNames.of(jar);
         } catch (IOException e) {
-            throw new Refusal(Form.FATAL, "cannot read " + jar + ": " + e);
+            throw new Refusal(Form.FATAL, "cannot read " + jar + ": " + FailureText.of(e, jar));
         }
     }
 

@@ -105,7 +105,7 @@ class CustomDistributionTest {
                 .doesNotContainKeys("mine/bin/etcdctl", "mine/lib/packaging/a.jar", "mine/lib/archiver/a.jar");
 
         assertThat(run("--tools=kubectl", "--output=" + archive())).isEqualTo(2);
-        assertThat(text(errors)).contains("no tool \"kubectl\" among");
+        assertThat(text(errors)).contains("no tool \"kubectl\"; --tools takes");
 
         assertThat(run("--tools=etcdhelper", "--output=" + archive())).isEqualTo(2);
         assertThat(text(errors)).contains("has no tool etcdhelper");
@@ -161,7 +161,7 @@ class CustomDistributionTest {
     @Test
     void refusesWhatItCannotMake() throws IOException {
         assertThat(run("--features=none", "--output", archive().toString())).isEqualTo(1);
-        assertThat(text(errors)).contains("no feature \"none\" among [all, few]");
+        assertThat(text(errors)).contains("no feature \"none\"; choose from [all, few]");
 
         Path plain = Files.write(directory.resolve("plain.jar"), new byte[0]);
         assertThat(run("--bundle", plain.toString(), "--output", archive().toString()))

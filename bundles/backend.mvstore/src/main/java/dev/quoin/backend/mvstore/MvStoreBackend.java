@@ -9,6 +9,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class MvStoreBackend implements Backend {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new BackendException("cannot make " + directory + ": " + e.getMessage(), e);
+            throw new BackendException("cannot create " + directory + ": " + FailureText.of(e, directory), e);
         }
         DirectoryLock lock = lock(directory);
         ChunkFile file = null;
@@ -245,7 +246,7 @@ final class MvStoreBackend implements Backend {
         try {
             lock = DirectoryLock.tryLock(directory.resolve("lock"));
         } catch (IOException e) {
-            throw new BackendException("cannot lock " + directory + ": " + e, e);
+            throw new BackendException("cannot lock " + directory + ": " + FailureText.of(e, directory), e);
         }
         if (lock == null) {
             throw new StoreInUseException(directory);

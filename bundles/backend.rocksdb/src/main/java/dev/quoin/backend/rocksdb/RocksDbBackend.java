@@ -7,6 +7,7 @@ import dev.quoin.api.backend.DirectoryLock;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ final class RocksDbBackend implements Backend {
         try {
             lock = DirectoryLock.tryLock(Files.createDirectories(directory).resolve("quoin.lock"));
         } catch (IOException e) {
-            throw new BackendException("cannot lock " + directory + ": " + e, e);
+            throw new BackendException("cannot lock " + directory + ": " + FailureText.of(e, directory), e);
         }
         if (lock == null) {
             throw new StoreInUseException(directory);
@@ -90,7 +91,7 @@ final class RocksDbBackend implements Backend {
         } catch (RocksDBException e) {
             throw Failures.of("cannot open " + directory, e);
         } catch (IOException e) {
-            throw new BackendException("cannot list " + directory + ": " + e, e);
+            throw new BackendException("cannot list " + directory + ": " + FailureText.of(e, directory), e);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.DirectoryLock;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.gocompat.os.SystemErrors;
 import java.io.File;
@@ -222,7 +223,7 @@ class LogFileWriter extends AbstractDataWriter {
             lockRefused = taken == null;
             lock = lockRefused ? lock : taken;
         } catch (IOException e) {
-            throw new ExodusException("cannot lock " + reader.getDir() + ": " + e.getMessage(), e);
+            throw new ExodusException("cannot lock " + reader.getDir() + ": " + FailureText.of(e), e);
         }
         return !lockRefused;
     }

@@ -1,6 +1,7 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -47,7 +48,7 @@ record StoreProperties(int logFileSizeKiB, boolean clean) {
         } catch (BackendException e) {
             throw e;
         } catch (IOException e) {
-            throw new BackendException("cannot read " + file + ": " + e.getMessage(), e);
+            throw new BackendException("cannot read " + file + ": " + FailureText.of(e, file), e);
         }
     }
 
@@ -81,7 +82,7 @@ record StoreProperties(int logFileSizeKiB, boolean clean) {
             }
             FileOperations.rename(temporary, file);
         } catch (IOException e) {
-            throw new BackendException("cannot write " + file + ": " + e.getMessage(), e);
+            throw new BackendException("cannot write " + file + ": " + FailureText.of(e, file), e);
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -131,7 +132,7 @@ final class XodusBackend implements Backend {
                 }
             }
         } catch (IOException e) {
-            throw new BackendException("cannot read " + directory + ": " + e.getMessage(), e);
+            throw new BackendException("cannot read " + directory + ": " + FailureText.of(e, directory), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.deploy.format;
 
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ public record Artifact(String name, String version, String sha256, long size, Li
             String version = Objects.requireNonNullElse(headers.getValue("Bundle-Version"), "0.0.0");
             return new Artifact(name.split(";", -1)[0].strip(), version.strip(), Sha256.of(jar), size, List.of());
         } catch (IOException e) {
-            throw new DeployException("cannot read " + jar + " as a jar: " + e, e);
+            throw new DeployException("cannot read " + jar + " as a jar: " + FailureText.of(e, jar), e);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quoin.deploy.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ public final class SigningKeys {
     /** Returns a file's text without comments. Dropping zero bytes makes the keys of a UTF-16 file readable too. */
     private static String read(String file) throws DeployException {
         if (PRIVATE.matcher(file).find()) {
-            throw new DeployException("a private key was given in place of a file name");
+            throw new DeployException("a private key was given in place of a file name;" + " give the path of a key file, and give members only the public key");
         }
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             return new String(in.readNBytes(FILE_BYTES_MAX), UTF_8)
@@ -76,7 +77,7 @@ public final class SigningKeys {
         } catch (NoSuchFileException e) {
             throw new DeployException("the key file " + file + " does not exist", e);
         } catch (IOException | InvalidPathException e) {
-            throw new DeployException("cannot read the key file " + file + ": " + e, e);
+            throw new DeployException("cannot read the key file " + file + ": " + FailureText.of(e, file), e);
         }
     }
 }

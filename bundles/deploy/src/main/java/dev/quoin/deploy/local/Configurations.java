@@ -6,6 +6,7 @@ import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -204,7 +205,7 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             return Files.readString(file).replaceAll("\\A\uFEFF|\\r?\\n\\z", "");
         } catch (IOException | InvalidPathException e) {
             throw new DeployException(
-                    subject + " needs the UTF-8 file " + path + ", which the member cannot read: " + e, e);
+                    subject + " needs the UTF-8 file " + path + ", which the member cannot read: " + FailureText.of(e, path), e);
         }
     }
 }

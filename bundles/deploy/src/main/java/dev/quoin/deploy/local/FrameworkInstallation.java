@@ -17,6 +17,7 @@ import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.Inventory;
 import dev.quoin.deploy.rollout.Installation;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,8 +179,7 @@ public final class FrameworkInstallation implements Installation {
                                 active.contains(entry.getKey())));
             } catch (IOException e) {
                 throw new DeployException(
-                        "cannot read the jar of " + entry.getKey() + ": " + e
-                                + "; if it was removed, restart the member",
+                        "cannot read the jar of " + entry.getKey() + ": " + FailureText.of(e) + "; if it was removed, restart the member",
                         e);
             }
         }
@@ -230,7 +230,7 @@ public final class FrameworkInstallation implements Installation {
                     || headers.getValue(Constants.REQUIRE_BUNDLE) != null
                     || headers.getValue(Constants.DYNAMICIMPORT_PACKAGE) != null;
         } catch (IOException e) {
-            throw new DeployException("cannot read the jar of " + bundle.label() + ": " + e, e);
+            throw new DeployException("cannot read the jar of " + bundle.label() + ": " + FailureText.of(e), e);
         }
     }
 

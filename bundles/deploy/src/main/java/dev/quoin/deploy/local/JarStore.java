@@ -3,6 +3,7 @@ package dev.quoin.deploy.local;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sha256;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,7 +60,7 @@ public final class JarStore {
             long needed = 2 * jar.size() + SPARE_BYTES;
             if (!Files.exists(partial(jar)) && Files.getFileStore(directory).getUsableSpace() < needed) {
                 throw new DeployException(
-                        jar.label() + " needs " + (needed >> 20) + " MiB of free space in " + directory);
+                        jar.label() + " needs " + (needed >> 20) + " MiB of free space in " + directory + "; free some space on the member's disk");
             }
             try (FileChannel channel =
                     FileChannel.open(partial(jar), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -129,6 +130,6 @@ public final class JarStore {
     }
 
     private DeployException unwritable(Artifact jar, IOException cause) {
-        return new DeployException("cannot store " + jar.label() + " in " + directory + ": " + cause, cause);
+        return new DeployException("cannot store " + jar.label() + " in " + directory + ": " + FailureText.of(cause, directory), cause);
     }
 }

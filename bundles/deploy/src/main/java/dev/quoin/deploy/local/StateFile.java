@@ -7,6 +7,7 @@ import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.rollout.LocalState;
 import dev.quoin.deploy.rollout.StateStore;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -31,8 +32,7 @@ public final class StateFile implements StateStore {
             }
         } catch (IOException | DeployException e) {
             throw new DeployException(
-                    "cannot read " + file + " (" + e.getMessage()
-                            + "); if it is damaged, delete it, and the member takes the deployment from the cluster",
+                    "cannot read " + file + " (" + FailureText.of(e, file) + "); if it is damaged, delete it, and the member takes the deployment from the cluster",
                     e);
         }
     }

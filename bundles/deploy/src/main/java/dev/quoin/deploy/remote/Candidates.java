@@ -11,6 +11,7 @@ import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.local.Inspector;
 import dev.quoin.deploy.rollout.Documents;
 import dev.quoin.deploy.rollout.Trust;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -125,7 +126,7 @@ public final class Candidates {
             progress.accept("checking");
             return new Check(Check.State.PASSED, inspector.check(content));
         } catch (DeployException | IOException | CancellationException e) {
-            return Check.refused(String.valueOf(e.getMessage()));
+            return Check.refused(FailureText.of(e));
         } catch (RuntimeException | LinkageError e) {
             LOG.error("failed to check a deployment", e);
             return Check.refused(e + "; see the member's log");

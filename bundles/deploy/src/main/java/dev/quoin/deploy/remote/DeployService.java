@@ -13,6 +13,7 @@ import dev.quoin.deploy.format.DeployMethods;
 import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.local.Services;
+import dev.quoin.gocompat.os.FailureText;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -102,9 +103,9 @@ public record DeployService(Services services, CommandRequests requests, Executo
         } else if (failure instanceof DeployException refusal) {
             return Status.FAILED_PRECONDITION.withDescription(refusal.reason());
         } else if (failure instanceof IOException || services.isStopping()) {
-            return Status.UNAVAILABLE.withDescription(failure.getMessage());
+            return Status.UNAVAILABLE.withDescription(FailureText.of(failure));
         } else if (failure instanceof RejectedExecutionException) {
-            return Status.UNAVAILABLE.withDescription("too many requests about deployments");
+            return Status.UNAVAILABLE.withDescription("the member is serving too many requests about deployments; try again in a moment");
         }
         LOG.error("failed to serve a request of quoin deploy", failure);
         return Status.INTERNAL.withDescription(failure + "; see the member's log");

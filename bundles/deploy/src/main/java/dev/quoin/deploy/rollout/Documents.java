@@ -10,6 +10,7 @@ import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.rollout.ClusterAccess.View;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -61,7 +62,7 @@ public final class Documents {
         try {
             verifyOwnCopy();
         } catch (IOException e) {
-            throw new DeployException("cannot correct the member's copy of the deployment: " + e, e);
+            throw new DeployException("cannot correct the member's copy of the deployment: " + FailureText.of(e), e);
         }
     }
 

@@ -15,7 +15,7 @@ public interface Trust {
         Deployment deployment = signed.read();
         if (!deployment.cluster().equals(cluster)) {
             throw new DeployException(
-                    "the deployment is for the cluster " + deployment.cluster() + ", and this is " + cluster);
+                    "the deployment is for the cluster " + deployment.cluster() + ", but the member is in the cluster " + cluster);
         } else if (deployment.serial() <= serial) {
             throw new DeployException("deployment " + deployment.serial() + " is not newer than deployment " + serial
                     + ", which the member has accepted");

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.os.FailureText;
+
 /** A certificate, key or revocation list cannot be read or is invalid. */
 public final class TlsFilesException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -9,6 +11,6 @@ public final class TlsFilesException extends Exception {
     }
 
     public TlsFilesException(String message, Throwable cause) {
-        super(message + ": " + cause.getMessage(), cause);
+        super(message + ": " + FailureText.of(cause), cause);
     }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.net.URI;
@@ -62,7 +63,7 @@ public final class AddedBundles {
             FileOperations.syncDirectory(directory.resolve(".."));
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot copy " + jar.file() + " to " + directory + ": " + e,
+                    "cannot copy " + jar.file() + " to " + directory + ": " + FailureText.of(e),
                     "Check free space and write permission.",
                     e);
         }
@@ -85,7 +86,7 @@ public final class AddedBundles {
             FileOperations.syncDirectory(directory);
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot write to " + directory + ": " + e, "Check free space and write permission.", e);
+                    "cannot write to " + directory + ": " + FailureText.of(e, directory), "Check free space and write permission.", e);
         }
     }
 

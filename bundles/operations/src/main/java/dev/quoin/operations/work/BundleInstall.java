@@ -92,7 +92,7 @@ public final class BundleInstall {
 
     private List<CandidateJar> read(List<Path> files) throws OperationException {
         if (files.isEmpty() || files.size() > FILES_MAX) {
-            throw new OperationException("expected 1 to " + FILES_MAX + " jars, got " + files.size(), "");
+            throw new OperationException("one command installs 1 to " + FILES_MAX + " jars, but " + files.size() + " were given", "");
         }
         List<CandidateJar> jars = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -103,7 +103,7 @@ public final class BundleInstall {
                 throw new OperationException(file + " has an invalid Bundle-SymbolicName", "Fix its manifest.");
             }
             if (!names.add(jar.name())) {
-                throw new OperationException("two of the jars are " + jar.name(), "Pass one of them.");
+                throw new OperationException("two of the jars are the bundle " + jar.name(), "Pass one of them.");
             }
             for (Bundle present : bundles.list(true)) {
                 if (InstalledBundles.name(present).equals(jar.name())) {

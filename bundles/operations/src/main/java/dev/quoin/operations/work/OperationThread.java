@@ -3,6 +3,7 @@ package dev.quoin.operations.work;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.gocompat.os.FailureText;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -92,7 +93,7 @@ public final class OperationThread implements AutoCloseable {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 operation.end(
                         Outcome.FAILED,
-                        deadlines.explain(String.valueOf(cause.getMessage())),
+                        deadlines.explain(FailureText.of(cause)),
                         "See the member's log for details.");
             }
         });

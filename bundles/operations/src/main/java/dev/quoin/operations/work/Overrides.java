@@ -1,6 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.settings.update.UpdateNames;
 import java.io.IOException;
@@ -73,7 +74,7 @@ public final class Overrides {
                 name = UpdateNames.of(jar);
             } catch (IOException e) {
                 throw new OperationException(
-                        "cannot read " + jar + ": " + e, "If the distribution was replaced, restart the member.", e);
+                        "cannot read " + jar + ": " + FailureText.of(e, jar), "If the distribution was replaced, restart the member.", e);
             }
             updateNames.put(location, name);
         }
@@ -94,7 +95,7 @@ public final class Overrides {
             return staged;
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot copy " + jar + " to " + directory + ": " + e, "Check free space and write permission.", e);
+                    "cannot copy " + jar + " to " + directory + ": " + FailureText.of(e), "Check free space and write permission.", e);
         }
     }
 
@@ -109,7 +110,7 @@ public final class Overrides {
             sync();
         } catch (IOException e) {
             throw new OperationException(
-                    "the update is active but will not survive a restart: cannot write " + place + ": " + e,
+                    "the update is active but will not survive a restart: cannot write " + place + ": " + FailureText.of(e, place),
                     "Fix the disk problem and repeat the update.",
                     e);
         }
@@ -138,7 +139,7 @@ public final class Overrides {
             Files.deleteIfExists(place);
             sync();
         } catch (IOException e) {
-            throw new OperationException("cannot remove " + place + ": " + e, "Remove it manually.", e);
+            throw new OperationException("cannot remove " + place + ": " + FailureText.of(e, place), "Remove it manually.", e);
         }
     }
 

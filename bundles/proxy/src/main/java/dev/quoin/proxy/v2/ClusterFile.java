@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileModes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +35,7 @@ final class ClusterFile {
         try {
             Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
         } catch (IOException e) {
-            throw new IOException("cannot create the proxy's directory " + directory + ": " + e, e);
+            throw new IOException("cannot create the proxy's directory " + directory + ": " + FailureText.of(e, directory), e);
         }
         return new ClusterFile(directory.resolve("cluster"));
     }
@@ -47,7 +48,7 @@ final class ClusterFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
-            throw new IOException("cannot read " + file + "; delete it to start from --initial-cluster again: " + e, e);
+            throw new IOException("cannot read " + file + ": " + FailureText.of(e, file) + "; delete it to start from --initial-cluster again", e);
         }
     }
 

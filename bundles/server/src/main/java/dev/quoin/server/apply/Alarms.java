@@ -58,7 +58,7 @@ public final class Alarms {
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException("the alarm bucket holds a key that is no alarm", e);
+            throw new IOException("the alarm bucket holds a key that is not an alarm", e);
         }
         raised = List.copyOf(found);
     }

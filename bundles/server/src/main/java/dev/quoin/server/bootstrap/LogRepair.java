@@ -45,9 +45,7 @@ final class LogRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
     private static final String HELP =
-            "; copying the log's file back from a backup, or, in a cluster, removing this member"
-                    + " and adding it again with an empty --data-dir, or, with a single member, restoring a snapshot into a new"
-                    + " --data-dir would help";
+            ". Copy the WAL file back from a backup. Otherwise, in a cluster, remove this member" + " and add it again with an empty --data-dir;" + " with a single member, restore a snapshot into a new --data-dir, which loses the" + " writes since that snapshot";
 
     private final MemberDependencies dependencies;
     private final DataDirectory directory;
@@ -76,9 +74,7 @@ final class LogRepair {
         }
         long index = ConsistentIndex.read(store);
         if (index > found.end().index() || index < point.index()) {
-            throw new BootException(damage.getMessage() + "; the backend, at " + index
-                    + ", does not fit the log from " + point.index() + " to "
-                    + found.end().index() + HELP);
+            throw new BootException(damage.getMessage() + "; the backend is at index " + index + ", outside the WAL's entries " + point.index() + " to " + found.end().index() + HELP);
         }
         V2Store tree = start.isPresent()
                 ? dependencies.v2stores().recover(start.get().data())
@@ -208,7 +204,7 @@ final class LogRepair {
             return below == above ? below : kept;
         }
         throw new BootException(
-                "the term of the lost entry " + index + " is unknown: between " + below + " and " + above + HELP);
+                "the term of the lost entry " + index + " is unknown, and lies between " + below + " and " + above + HELP);
     }
 
     /** A configuration with sorted ids, so that two can be compared. */

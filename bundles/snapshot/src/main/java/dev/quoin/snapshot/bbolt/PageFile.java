@@ -175,7 +175,7 @@ final class PageFile implements AutoCloseable {
                 .flatMap(reading -> reading.usable().stream())
                 .max((a, b) -> Long.compareUnsigned(a.transaction(), b.transaction()))
                 .orElseThrow(() -> new DamagedImageException(
-                        "%s: page 0 %s, and page 1 %s".formatted(name, first.reason(), second.reason())));
+                        "%s: is not an etcd database, or is damaged: page 0 %s, and page 1 %s".formatted(name, first.reason(), second.reason())));
     }
 
     /** Where page 0 is unusable, the page size is unknown: page 1 is looked for at each possible one. */

@@ -129,7 +129,7 @@ public final class Distribution {
         Feature feature = known.get(name);
         if (feature == null) {
             throw new IllegalArgumentException(
-                    "no feature \"" + name + "\" among " + shortNames(known.keySet().stream()));
+                    "the distribution has no feature \"" + name + "\"; choose from " + shortNames(known.keySet().stream()));
         }
         return feature;
     }

@@ -48,7 +48,7 @@ final class DistributionTest {
     @Test
     void namesTheFeaturesThatExistWhereOneDoesNot() {
         assertThatThrownBy(() -> Distribution.at(home).bundles(List.of("sever")))
-                .hasMessage("no feature \"sever\" among [runtime, server, server-only]");
+                .hasMessage("the distribution has no feature \"sever\"; choose from [runtime, server, server-only]");
     }
 
     @Test

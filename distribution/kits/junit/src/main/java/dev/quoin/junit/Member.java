@@ -242,7 +242,7 @@ public final class Member {
     private MemberRun running() {
         MemberRun current = run;
         if (current == null) {
-            throw new IllegalStateException(name() + " is not running");
+            throw new IllegalStateException(name() + " is not running; call its start() first");
         }
         return current;
     }

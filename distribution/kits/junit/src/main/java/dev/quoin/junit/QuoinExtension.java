@@ -59,7 +59,7 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         Cluster cluster = nearest(context)
                 .orElseThrow(() -> new ParameterResolutionException(
-                        "no @Quoin on the class or the method of " + parameter.getDeclaringExecutable()));
+                        "cannot inject a parameter of " + parameter.getDeclaringExecutable() + "; add @Quoin to the test class or method"));
         return parameter.getParameter().getType() == Cluster.class ? cluster : cluster.member(0);
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.ctl;
 
+import dev.quoin.gocompat.os.FailureText;
 import io.grpc.Status;
 import java.util.Objects;
 
@@ -13,6 +14,6 @@ public final class Clients {
         Throwable cause = status.getCause();
         return Objects.requireNonNullElse(
                         status.getDescription(), status.getCode().name())
-                + (cause == null ? "" : " (" + cause.getMessage() + ")");
+                + (cause == null ? "" : " (" + FailureText.of(cause) + ")");
     }
 }

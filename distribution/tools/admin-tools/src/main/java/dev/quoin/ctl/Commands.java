@@ -1,5 +1,6 @@
 package dev.quoin.ctl;
 
+import dev.quoin.gocompat.os.FailureText;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.nio.file.AccessDeniedException;
@@ -34,7 +35,10 @@ public final class Commands {
     private static int execute(ParseResult parsed) {
         try {
             return new CommandLine.RunLast().execute(parsed);
-        } catch (NoClassDefFoundError e) {
+        } catch (OutOfMemoryError e) {
+String problem = "out of memory (" + e.getMessage() + "); raise the heap, for example with QUOIN_JAVA_OPTS=-Xmx2g";
+return report(new CommandException(problem), parsed.commandSpec().commandLine());
+} catch (NoClassDefFoundError e) {
             String missing = "this command needs a distribution with the feature server; missing: " + e.getMessage();
             return report(new CommandException(missing), parsed.commandSpec().commandLine());
         }
@@ -68,10 +72,7 @@ public final class Commands {
 
     /** What to tell the user of a failure. */
     public static String message(Exception failure) {
-        return failure instanceof AccessDeniedException denied
-                ? denied.getFile() + ": permission denied; run this command as the member's user"
-                : failure instanceof NoSuchFileException missing
-                        ? missing.getFile() + ": no such file or directory"
-                        : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        String advice = failure instanceof AccessDeniedException ? "; run this command as the member's user" : "";
+return FailureText.of(failure) + advice;
     }
 }

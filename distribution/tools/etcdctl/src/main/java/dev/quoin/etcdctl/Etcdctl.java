@@ -5,6 +5,7 @@ import dev.quoin.etcdctl.cli.Terminal;
 import dev.quoin.etcdctl.cli.Utf8;
 import dev.quoin.etcdctl.v2.V2Commands;
 import dev.quoin.etcdctl.v3.V3Commands;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.pem.Certificates;
 import java.util.List;
 import java.util.Objects;
@@ -43,10 +44,10 @@ public final class Etcdctl {
             terminal.report(exit);
             return exit.code();
         } catch (RuntimeException e) {
-            terminal.report(Exit.error(Exit.ERROR, Objects.requireNonNullElse(e.getMessage(), e.toString())));
+            terminal.report(Exit.error(Exit.ERROR, FailureText.of(e)));
             return Exit.ERROR;
         } catch (OutOfMemoryError e) {
-            terminal.report(Exit.error(Exit.ERROR, "out of memory; ask for less, or set QUOIN_ETCDCTL_OPTS=-Xmx..."));
+            terminal.report(Exit.error(Exit.ERROR, "out of memory; ask for fewer keys, or raise the heap, for example with" + " QUOIN_ETCDCTL_OPTS=-Xmx2g"));
             return Exit.ERROR;
         }
     }

@@ -97,8 +97,8 @@ class RepairedLogTest {
             assertThat(server.process().exitValue()).isEqualTo(1);
             assertThat(server.log())
                     .contains(why)
-                    .contains("removing this member and adding it again with an empty --data-dir")
-                    .contains("restoring a snapshot into a new --data-dir");
+                    .contains("remove this member and add it again with an empty --data-dir")
+                    .contains("restore a snapshot into a new --data-dir");
         }
         segment.restore();
         assertThat(put(data, 1, options)).hasSize(2 * KEYS);

@@ -329,7 +329,7 @@ final class ClusterApplicationTest {
             application.await("a", "up 1");
             a.print("put", KEY, "{\"value:Integer\": \"hunter2\"}");
             a.print("put", "/quoin/config/dev.quoin.log", "{}");
-            a.awaitLine("denied-pids has dev.quoin.*");
+            a.awaitLine("it matches dev.quoin.* in the setting denied-pids");
             assertThat(a.lines(Pattern.compile("(refused.*keeping the last good one.*)")))
                     .singleElement()
                     .asString()

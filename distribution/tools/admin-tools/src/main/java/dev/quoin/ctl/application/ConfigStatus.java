@@ -83,7 +83,7 @@ final class ConfigStatus {
 
     private void add(String uuid, Report report) {
         if (!report.problem().isEmpty()) {
-            warnings.accept(Commands.printable(report.framework() + " takes no change: " + report.problem()));
+            warnings.accept(Commands.printable(report.framework() + " applies no changes: " + report.problem()));
         }
         Map<String, Entry> entries = new HashMap<>();
         report.configurations().forEach(entry -> entries.put(entry.pid(), entry));
@@ -94,7 +94,7 @@ final class ConfigStatus {
             Entry entry = entries.get(pid);
             if (entry == null) {
                 entry = report.omitted() > 0
-                        ? new Entry(pid, 0, 0, "unknown", "the report is full")
+                        ? new Entry(pid, 0, 0, "unknown", "the framework's report has no room for this configuration; see its log")
                         : new Entry(pid, 0, 0, "pending", "");
             } else if (entry.seen() != revision) {
                 entry = new Entry(pid, entry.seen(), entry.revision(), "pending", "");

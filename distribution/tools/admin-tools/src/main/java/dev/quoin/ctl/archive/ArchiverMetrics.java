@@ -25,7 +25,7 @@ final class ArchiverMetrics {
         try {
             HostAndPort parts = HostAndPort.fromString(address);
             if (!parts.hasPort()) {
-                throw new CommandException("--metrics-address must be HOST:PORT");
+                throw new CommandException("--metrics-address must be HOST:PORT, not " + address);
             }
             HttpServer server = HttpServer.create(
                     parts.getHost().isEmpty()
@@ -43,7 +43,7 @@ final class ArchiverMetrics {
             server.start();
             return () -> server.stop(0);
         } catch (IOException | IllegalArgumentException e) {
-            throw new CommandException("cannot listen on " + address + ": " + e.getMessage(), e);
+            throw new CommandException("cannot listen on " + address + ": " + e.getMessage() + "; give another --metrics-address", e);
         }
     }
 

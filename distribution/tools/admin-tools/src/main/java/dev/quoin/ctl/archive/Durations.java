@@ -15,7 +15,7 @@ final class Durations implements ITypeConverter<Duration> {
                     ? Duration.ofDays(Long.parseLong(text.replace("d", "")))
                     : GoDuration.parse(text);
             if (duration.toSeconds() < 1) {
-                throw new TypeConversionException("must be at least 1s");
+                throw new TypeConversionException("the duration must be at least 1s");
             }
             return duration;
         } catch (FlagValueException e) {

@@ -9,6 +9,7 @@ import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.ManifestFiles;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,10 +60,10 @@ final class ExpireCommand extends ReadingCommand {
     int run(ArchiveStore store) throws IOException, CommandException {
         if (keepBases != null && (keepBases < 1 || retention != null)) {
             throw new ParameterException(
-                    spec.commandLine(), "--keep-bases must be at least 1, and excludes --retention");
+                    spec.commandLine(), "--keep-bases must be at least 1, and cannot be combined with --retention");
         }
         if (dropTimeline != null && (keepBases != null || retention != null)) {
-            throw new ParameterException(spec.commandLine(), "--drop-timeline excludes --keep-bases and --retention");
+            throw new ParameterException(spec.commandLine(), "--drop-timeline cannot be combined with --keep-bases or --retention");
         }
         // Before the lock, which would create the directory.
         Restorer.catalog(store, this).requireContinuable();
@@ -88,7 +89,7 @@ final class ExpireCommand extends ReadingCommand {
             ManifestFiles.deleteOutdated(store);
         } catch (IOException e) {
             // A bucket that locks each object for a time refuses the recent ones.
-            warn("some outdated manifests cannot be deleted yet: " + e.getMessage());
+            warn("some outdated manifests cannot be deleted yet: " + FailureText.of(e));
         }
         if (plan.isPresent()) {
             plan.get().prune(store);

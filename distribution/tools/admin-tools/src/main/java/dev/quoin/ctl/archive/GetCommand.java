@@ -44,7 +44,7 @@ final class GetCommand extends DecryptingCommand {
     @Override
     int read(ArchiveStore store) throws IOException, CommandException {
         if (key.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "KEY is empty");
+            throw new ParameterException(spec.commandLine(), "KEY is empty; give the key to read");
         }
         ByteString start = Keys.of(key);
         try (Scratch scratch = scratch();
@@ -52,7 +52,7 @@ final class GetCommand extends DecryptingCommand {
                 KeyRange range = replica.keyValues().openRange(start, start.concat(Keys.of("\0")), 0)) {
             KeyValue pair = range.cursor(RangeContent.KEYS_AND_VALUES).next();
             if (pair == null) {
-                throw new CommandException(Commands.printable(key) + " did not exist in " + replica.point());
+                throw new CommandException(Commands.printable(key) + " did not exist in " + replica.point() + "; 'quoin archive log' shows when keys were written and deleted");
             }
             show(pair, replica.point());
         } catch (CompactedException | FutureRevisionException e) {
@@ -81,7 +81,7 @@ final class GetCommand extends DecryptingCommand {
             System.out.println();
         }
         if (System.out.checkError()) {
-            throw new IOException("cannot write the value");
+            throw new IOException("cannot write the value to standard output");
         }
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -36,6 +37,8 @@ final class KeyFiles {
     private static String read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(BYTES_MAX), UTF_8);
-        }
+} catch (IOException e) {
+throw new IOException("cannot read the key file " + file + ": " + FailureText.of(e, file), e);
+}
     }
 }

@@ -55,7 +55,7 @@ final class KeygenCommand implements Callable<Integer> {
                 .toAbsolutePath()
                 .normalize()
                 .equals(publicKey.toAbsolutePath().normalize())) {
-            throw new CommandException("--private-key and --public-key must be two files");
+            throw new CommandException("--private-key and --public-key must be two different files");
         }
         for (Path file : List.of(privateKey, publicKey)) {
             if (!rotate && Files.exists(file)) {

@@ -107,7 +107,7 @@ final class RunCommand implements Callable<Integer> {
             throw new CommandException("the archiver needs a heap of 64 MiB; raise it with QUOIN_JAVA_OPTS=-Xmx64m");
         }
         if (!acceptedCluster.matches("\\p{XDigit}{1,16}")) {
-            throw new CommandException("--accept-cluster must be a cluster ID in hexadecimal");
+            throw new CommandException("--accept-cluster must be a cluster ID in hexadecimal, not " + acceptedCluster);
         }
         if (spoolBytes < 1) {
             throw new CommandException("--spool-bytes must be at least 1");

@@ -65,7 +65,7 @@ public final class DeployCommand {
                 .toAbsolutePath()
                 .normalize()
                 .equals(publicKey.toAbsolutePath().normalize())) {
-            throw new CommandException("--signing-key and --public-key must be two files");
+            throw new CommandException("--signing-key and --public-key must be two different files");
         }
         for (Path file : List.of(signingKey, publicKey)) {
             if (Files.exists(file)) {

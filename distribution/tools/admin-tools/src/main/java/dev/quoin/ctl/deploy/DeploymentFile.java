@@ -194,13 +194,13 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
         String expected = text(fields.get("sha256"), "sha256");
         try {
             if (path.isEmpty()) {
-                throw new DeployException("a bundle needs the path of its jar");
+                throw new DeployException("a bundle needs the path of its jar in the field 'jar'");
             }
             Path jar = file.resolveSibling(path.replace('\\', '/'));
             Artifact bundle = Artifact.of(jar);
             if (!expected.isEmpty() && !expected.equalsIgnoreCase(bundle.sha256())) {
                 throw new DeployException(
-                        jar + " has changed: its SHA-256 is " + bundle.sha256() + ", not " + expected);
+                        jar + " has changed: its SHA-256 is " + bundle.sha256() + ", not " + expected + "; use the original jar, or update its 'sha256' if the change is intended");
             }
             jars.put(bundle.sha256(), jar);
             return bundle;

@@ -68,7 +68,7 @@ final class LimitPages {
         } else if (status == HttpURLConnection.HTTP_UNAVAILABLE && body.contains("limits is not running")) {
             unenforced.add(endpoint + " enforces no limits: its bundle limits is stopped");
         } else if (status != HttpURLConnection.HTTP_OK || body.isBlank()) {
-            throw new IOException("status " + status);
+            throw new IOException("it answered with HTTP status " + status);
         } else {
             Page page = new Gson().fromJson(body, Page.class);
             Objects.requireNonNullElse(page.prefixes, List.<PrefixUse>of())

@@ -49,7 +49,7 @@ final class LocalCluster {
                 shown = now;
             }
         }
-        throw new CommandException("all members have exited");
+        throw new CommandException("all members have exited; see their logs in " + options.data());
     }
 
     private StateTable awaitComplete() throws CommandException, IOException, InterruptedException {

@@ -2,6 +2,7 @@ package dev.quoin.ctl.quoin;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.SystemFiles;
 import dev.quoin.gocompat.os.UnixSockets;
 import java.io.IOException;
@@ -107,7 +108,7 @@ final class MemberSocket {
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(here, Files::isDirectory)) {
             directories.forEach(directory -> found.add(directory.resolve(NAME)));
         } catch (IOException e) {
-            throw new CommandException("cannot list " + here.toAbsolutePath() + ": " + e.getMessage(), e);
+            throw new CommandException("cannot list " + here.toAbsolutePath() + ": " + FailureText.of(e, here) + SAY_WHICH, e);
         }
         found.removeIf(file -> !Files.exists(file, LinkOption.NOFOLLOW_LINKS));
         return found;

@@ -48,8 +48,7 @@ final class Recovery {
                         + other.member().getName() + ".";
             }
             if (own != null && right != null && own.compacted() == right.compacted()) {
-                throw new CommandException("member " + self.getName() + " still differs from "
-                        + other.member().getName() + " at revision " + revision);
+                throw new CommandException("member " + self.getName() + " still differs from " + other.member().getName() + " at revision " + revision + "; compare the members with 'etcdctl endpoint hashkv --cluster', and choose the" + " source with --from");
             }
             if (own != null && right != null) {
                 revision = Math.max(revision, Math.max(own.compacted(), right.compacted()) + 1);
@@ -61,7 +60,7 @@ final class Recovery {
     private void pause(String what, String hint) throws CommandException {
         long now = System.nanoTime();
         if (now - deadline > 0) {
-            throw new CommandException(what + ": timed out (--timeout)" + hint);
+            throw new CommandException("timed out " + what + " (--timeout)" + hint);
         }
         if (now - lastLine > BETWEEN_LINES_NANOS) {
             lastLine = now;

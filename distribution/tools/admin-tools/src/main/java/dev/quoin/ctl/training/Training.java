@@ -1,5 +1,6 @@
 package dev.quoin.ctl.training;
 
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.File;
@@ -36,7 +37,7 @@ public final class Training {
             train(work, aot, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
             keep(work.resolve(RECORDED), Path.of(arguments[1]));
         } catch (IOException | GeneralSecurityException e) {
-            System.err.println("share-classes: " + e.getMessage());
+            System.err.println("share-classes: " + FailureText.of(e));
             System.exit(1);
         }
         System.exit(0);

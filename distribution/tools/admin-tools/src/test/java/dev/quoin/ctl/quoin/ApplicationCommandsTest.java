@@ -88,7 +88,7 @@ final class ApplicationCommandsTest {
         put("config-status/4", "[");
         assertThat(run("config status"))
                 .containsExactly(
-                        "quoin: 1@x takes no change: too large",
+                        "quoin: 1@x applies no changes: too large",
                         "quoin: ignored \"/quoin/config-status/3\": it is not a framework's report",
                         "quoin: ignored \"/quoin/config-status/4\": it is not a framework's report",
                         "PID|LATEST|FRAMEWORK|REVISION|STATE",

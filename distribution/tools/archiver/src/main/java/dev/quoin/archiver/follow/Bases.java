@@ -276,7 +276,7 @@ final class Bases implements AutoCloseable {
         if (position.getHeader().getClusterId() != clusterId
                 || !MemberTerm.of(position).equals(proven)
                 || position.getCompleteUntil() == 0) {
-            throw new IOException("the member has changed");
+            throw new IOException("another member answered, or the leader changed, during the request");
         }
         return position.getCompleteUntil() + 1;
     }

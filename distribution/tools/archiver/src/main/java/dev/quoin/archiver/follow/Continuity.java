@@ -80,7 +80,7 @@ final class Continuity {
         for (long back = 1; back <= SEARCH_ENTRIES_MAX && back < end; back += 1 + back / 4) {
             Scan scan = scan(source::readIdsFromCurrent, end - back, end);
             if (!scan.member().equals(MemberTerm.of(position))) {
-                throw new IOException("the member has changed");
+                throw new IOException("another member answered, or the leader changed, during the request");
             }
             if (scan.last() != null || scan.state() != ReadLogResponse.State.CONTINUES) {
                 return scan.last();
@@ -132,7 +132,7 @@ final class Continuity {
                     .build());
             MemberTerm member = MemberTerm.of(response);
             if (first != null && !first.equals(member)) {
-                throw new IOException("the member has changed");
+                throw new IOException("another member answered, or the leader changed, during the request");
             }
             first = member;
             if (response.getState() != ReadLogResponse.State.CONTINUES) {

@@ -2,6 +2,7 @@ package dev.quoin.archiver.follow;
 
 import com.google.common.base.Strings;
 import dev.quoin.api.env.Clock;
+import dev.quoin.gocompat.os.FailureText;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -50,10 +51,7 @@ final class Failures {
         if (failure instanceof StatusRuntimeException status) {
             return LogSource.reason(status);
         }
-        String message = Strings.nullToEmpty(failure.getMessage());
-        boolean explains =
-                failure instanceof IOException && !(failure instanceof FileSystemException) && !message.isEmpty();
-        return explains ? message : failure.toString();
+        return failure instanceof IOException ? FailureText.of(failure) : failure.toString();
     }
 
     /** The last failure of one activity, and the time of its next attempt. */

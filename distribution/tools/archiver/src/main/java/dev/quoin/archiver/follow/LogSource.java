@@ -2,6 +2,7 @@ package dev.quoin.archiver.follow;
 
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.client.Client;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import io.grpc.CallOptions;
@@ -121,10 +122,10 @@ final class LogSource implements AutoCloseable {
             case UNIMPLEMENTED -> "this is not a Quoin member with the feature archive";
             case DEADLINE_EXCEEDED -> "no answer in time";
             case PERMISSION_DENIED, INVALID_ARGUMENT ->
-                status.getDescription() + " (it takes a user with the root role)";
+                status.getDescription() + " (the archiver needs a user with the root role)";
             default ->
                 String.valueOf(status.getDescription()).lines().findFirst().orElse("")
-                        + (cause == null ? "" : " (" + cause.getMessage() + ")");
+                        + (cause == null ? "" : " (" + FailureText.of(cause) + ")");
         };
     }
 

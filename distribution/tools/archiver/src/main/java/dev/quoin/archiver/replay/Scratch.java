@@ -2,6 +2,7 @@ package dev.quoin.archiver.replay;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class Scratch implements AutoCloseable {
             MoreFiles.deleteRecursively(
                     Files.move(directory, Path.of(directory + ".deleted")), RecursiveDeleteOption.ALLOW_INSECURE);
         } catch (IOException e) {
-            System.err.println("failed to delete " + directory + ": " + e.getMessage());
+            System.err.println("failed to delete " + directory + ": " + FailureText.of(e, directory));
         }
     }
 

@@ -14,6 +14,7 @@ import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.archiver.store.Timeline;
+import dev.quoin.gocompat.os.FailureText;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ public final class Verification {
         try {
             restorer.select(timeline == 0 ? restorer.catalog().number() : timeline);
         } catch (RefusedException e) {
-            verification.problems.add(String.valueOf(e.getMessage()));
+            verification.problems.add(FailureText.of(e));
             return new Result(null, null, verification.problems);
         }
         if (timeline == 0) {
@@ -84,7 +85,7 @@ public final class Verification {
                         restorer.segment(files.get(i));
                     }
                 } catch (DamagedFileException e) {
-                    problems.add(String.valueOf(e.getMessage()));
+                    problems.add(FailureText.of(e));
                 } catch (FileNotFoundException e) {
                     // The archiver has merged or pruned it.
                 }
@@ -144,7 +145,7 @@ public final class Verification {
         } catch (ExpiredException e) {
             throw e;
         } catch (IOException e) {
-            problems.add(String.valueOf(e.getMessage()));
+            problems.add(FailureText.of(e));
             return new Result(null, null, problems);
         }
     }

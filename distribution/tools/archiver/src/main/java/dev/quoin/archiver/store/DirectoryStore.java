@@ -34,7 +34,7 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
         DiskFile lock = DISK.exists(file) ? DISK.open(file) : DISK.create(file);
         if (!lock.tryLock()) {
             lock.close();
-            throw new IOException("another archiver is writing to " + directory);
+            throw new IOException("another archiver is writing to " + directory + "; stop it first, or use another directory");
         }
         for (String name : list(".archive-")) {
             if (name.endsWith(PART)) {
@@ -50,7 +50,7 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
             return Files.createTempFile(directory, ".archive-", PART);
         } catch (NoSuchFileException e) {
             // The lock went with it.
-            throw new RefusedException(directory + " no longer exists");
+            throw new RefusedException(directory + " no longer exists; restore or mount the directory, and start the archiver again");
         } catch (FileSystemException e) {
             throw new IOException(
                     "cannot write to " + directory + ": "
@@ -88,7 +88,7 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
                     .filter(name -> name.startsWith(prefix))
                     .forEach(each);
         } catch (NoSuchFileException e) {
-            throw new RefusedException(directory + " does not exist");
+            throw new RefusedException(directory + " does not exist; check the archive's path");
         } catch (java.nio.file.NotDirectoryException e) {
             throw new IOException(directory + " is not a directory", e);
         }

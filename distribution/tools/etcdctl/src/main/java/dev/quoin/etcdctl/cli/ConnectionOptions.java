@@ -175,7 +175,7 @@ public final class ConnectionOptions {
             return given;
         }
         if (!given.isEmpty()) {
-            throw Exit.badArguments("give either --auth-jwt-token or --" + TOKEN_FILE);
+            throw Exit.badArguments("give either --auth-jwt-token or --" + TOKEN_FILE + ", not both");
         }
         try {
             return TokenFile.read(Path.of(arguments.text(TOKEN_FILE)));

@@ -9,6 +9,7 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.gocompat.text.ByteSize;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -104,7 +105,7 @@ final class SnapshotCommands {
             AtomicFile.write(file, part, out -> version.append(download(session, out)), FileModes.ownerOnlyFile(file));
             AtomicFile.syncDirectory(Objects.requireNonNull(file.getParent()));
         } catch (IOException e) {
-            throw Exit.error(Exit.INTERRUPTED, "could not write " + part + " (" + e + ")");
+            throw Exit.error(Exit.INTERRUPTED, "could not write " + part + " (" + FailureText.of(e, part) + ")");
         } catch (StatusRuntimeException e) {
             Exit failure = session.failure(e);
             throw failure.reworded(Exit.INTERRUPTED, failure.reason());
@@ -140,7 +141,7 @@ final class SnapshotCommands {
         }
         if (out.position() % PAGE_BYTES != DIGEST_BYTES
                 || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
-            throw Exit.error(Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong; nothing was saved");
+            throw Exit.error(Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong;" + " nothing was saved. Try again, or give another member in --endpoints");
         }
         return version;
     }

@@ -1,6 +1,7 @@
 package dev.quoin.operator.backup;
 
 import dev.quoin.client.Client;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -103,6 +104,6 @@ final class SnapshotSource {
     private static String describe(RuntimeException failure) {
         Status status = Status.fromThrowable(failure);
         Throwable cause = status.getCause();
-        return status.getCode() + " " + status.getDescription() + (cause == null ? "" : ": " + cause.getMessage());
+        return status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription()) + (cause == null ? "" : ": " + FailureText.of(cause));
     }
 }

@@ -3,6 +3,7 @@ package dev.quoin.operator.cluster;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.plan.Findings.Alarm;
 import dev.quoin.operator.plan.MemberChecks;
@@ -313,7 +314,7 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
             String description = Objects.requireNonNullElse(
                     status.getDescription(), status.getCode().name());
             Throwable cause = status.getCause();
-            throw new IOException(cause == null ? description : description + ": " + cause.getMessage(), e);
+            throw new IOException(cause == null ? description : description + ": " + FailureText.of(cause), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

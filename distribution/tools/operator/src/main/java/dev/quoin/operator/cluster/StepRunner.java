@@ -200,7 +200,7 @@ final class StepRunner {
         return state.active().stream()
                 .filter(Member::healthy)
                 .max(Comparator.comparing(Member::leader))
-                .orElseThrow(() -> new IOException("no member is healthy"))
+                .orElseThrow(() -> new IOException("no member is healthy; check the members' pods and their logs"))
                 .name();
     }
 

@@ -41,7 +41,7 @@ final class BucketSecrets {
                     "needs a key credentials with aws_access_key_id and aws_secret_access_key under [default]");
         }
         if (!region.matches("[\\w-]*")) {
-            throw secret.problem("has an invalid region");
+            throw secret.problem("has an invalid region; give a name such as eu-west-1");
         }
         return S3Store.open(
                 location.bucket(),

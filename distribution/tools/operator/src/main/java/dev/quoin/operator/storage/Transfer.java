@@ -1,5 +1,6 @@
 package dev.quoin.operator.storage;
 
+import dev.quoin.gocompat.os.FailureText;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,10 +76,9 @@ public final class Transfer {
         };
     }
 
-    /** A failure as one line for a status. A file system's messages are often only a path, so they get their type. */
+    /** A failure as one line for a status. */
     public static String describe(Exception failure) {
-        boolean bare = failure.getMessage() == null || failure instanceof FileSystemException;
-        String text = (bare ? failure.toString() : String.valueOf(failure.getMessage())).replaceAll("\\s+", " ");
+        String text = FailureText.of(failure).replaceAll("\\s+", " ");
         return text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
     }
 }

@@ -247,7 +247,7 @@ final class BackupReconcilerTest {
         API.apply("EtcdBackup", "older", "spec: {s3: {path: backups/etcd/db}}");
         reconcile("older");
         assertThat(status("older").path("Reason").asText())
-                .isEqualTo("spec.s3.path: is also used by the periodic EtcdBackup team/writer");
+                .isEqualTo("spec.s3.path: is also used by the periodic EtcdBackup team/writer; choose another path");
         assertThat(S3.objects).containsOnlyKeys(files);
         reconcile("writer");
         assertThat(status("writer").path("path").asText()).endsWith("04:04:05");
