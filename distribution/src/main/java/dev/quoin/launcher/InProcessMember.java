@@ -307,7 +307,8 @@ public final class InProcessMember implements AutoCloseable {
     public void close() throws IOException {
         try {
             if (!framework.stop()) {
-                throw new IllegalStateException("the member's bundles did not stop in time; a thread dump shows which one is blocked");
+                throw new IllegalStateException(
+                        "the member's bundles did not stop in time; a thread dump shows which one is blocked");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

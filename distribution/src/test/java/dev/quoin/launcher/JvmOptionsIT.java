@@ -212,7 +212,8 @@ class JvmOptionsIT {
         assertThat(old.text()).contains("11/bin/java is older than Java 17: set JAVA_HOME");
         assertThat(old.status()).isEqualTo(1);
 
-        Output missing = run("quoin", "17", Map.of("QUOIN_JAVA", home.resolve("absent").toString()));
+        Output missing =
+                run("quoin", "17", Map.of("QUOIN_JAVA", home.resolve("absent").toString()));
         assertThat(missing.text()).contains("absent does not exist: set QUOIN_JAVA");
         assertThat(missing.status()).isEqualTo(127);
     }

@@ -60,9 +60,7 @@ class AuditFile implements AuditLog, AutoCloseable {
         try {
             log.append(ByteBuffer.allocate(0));
         } catch (IOException e) {
-            throw new IOException(
-                    "--auth-audit-log: cannot write " + file + ": " + FailureText.of(e, file),
-                    e);
+            throw new IOException("--auth-audit-log: cannot write " + file + ": " + FailureText.of(e, file), e);
         }
         log.writer.setDaemon(true);
         log.writer.start();

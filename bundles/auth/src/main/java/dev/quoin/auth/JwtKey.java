@@ -57,7 +57,8 @@ record JwtKey(JWSAlgorithm method, @Nullable JWSSigner signer, JWSVerifier verif
             for (PublicKey candidate : candidates) {
                 JwtKey key = new JwtKey(method, signer, verifier(candidate));
                 if (!key.verifier().supportedJWSAlgorithms().contains(method)) {
-                    throw new InvalidKeyException("the key's curve does not match sign-method=" + method + "; use the method for that curve, or another key");
+                    throw new InvalidKeyException("the key's curve does not match sign-method=" + method
+                            + "; use the method for that curve, or another key");
                 }
                 if (signer == null || key.signed(key.signedWith(signer, new JWTClaimsSet.Builder().build()))) {
                     return key;

@@ -52,8 +52,7 @@ final class JwtKeyFiles {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             bytes = in.readNBytes(FILE_BYTES_MAX + 1);
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot read " + option + "=" + file + ": " + FailureText.of(e, file), e);
+            throw new IOException("cannot read " + option + "=" + file + ": " + FailureText.of(e, file), e);
         }
         if (bytes.length == 0 || bytes.length > FILE_BYTES_MAX) {
             throw new IOException(option + "=" + file + " is empty or larger than 1 MiB");

@@ -45,7 +45,8 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
             int before = properties.size();
             properties.putAll(convert(entry.getKey(), entry.getValue()));
             if (properties.size() == before) {
-                throw invalid(entry.getKey(), "appears twice; names that differ only in case are the same, so keep one");
+                throw invalid(
+                        entry.getKey(), "appears twice; names that differ only in case are the same, so keep one");
             }
         }
         if (properties.containsKey(FILE_NAME) || properties.containsKey("")) {

@@ -109,7 +109,10 @@ final class Rendezvous {
             try {
                 Address.parse(equals <= 0 ? "" : member.substring(equals + 1), "");
             } catch (URISyntaxException e) {
-                throw new DiscoveryException("discovery: invalid URL in the registration \"" + member + "\"; correct that member's --initial-advertise-peer-urls, and use a new discovery token", e);
+                throw new DiscoveryException(
+                        "discovery: invalid URL in the registration \"" + member
+                                + "\"; correct that member's --initial-advertise-peer-urls, and use a new discovery token",
+                        e);
             }
             names.add(member.substring(0, equals));
         }

@@ -95,7 +95,10 @@ final class SrvDiscovery {
                     resolved.put(new InetSocketAddress(address, url.port()), url);
                 }
             } catch (URISyntaxException | UnknownHostException | IllegalArgumentException e) {
-                throw new DiscoveryException("cannot resolve the peer URL " + text + ": " + e.getMessage() + "; check --initial-advertise-peer-urls", e);
+                throw new DiscoveryException(
+                        "cannot resolve the peer URL " + text + ": " + e.getMessage()
+                                + "; check --initial-advertise-peer-urls",
+                        e);
             }
         }
         return resolved;

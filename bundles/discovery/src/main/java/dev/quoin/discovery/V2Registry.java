@@ -52,7 +52,8 @@ final class V2Registry implements Registry {
 
         JsonObject node() throws DiscoveryException {
             if (errorCode() != 0) {
-                throw new DiscoveryException("discovery: the service refused the request: " + body + "; check the URL in --discovery");
+                throw new DiscoveryException(
+                        "discovery: the service refused the request: " + body + "; check the URL in --discovery");
             }
             if (!(body.get("node") instanceof JsonObject node)) {
                 throw badEndpoint();

@@ -74,9 +74,11 @@ record StoredLimits(
             ByteString key = limit.getKey();
             try {
                 if (prefixes.size() + users.size() == COUNT_MAX) {
-                    throw new IllegalArgumentException("there are more than " + COUNT_MAX + " limits; remove one with 'quoin limit remove'");
+                    throw new IllegalArgumentException(
+                            "there are more than " + COUNT_MAX + " limits; remove one with 'quoin limit remove'");
                 } else if (limit.getLease() != 0) {
-                    throw new IllegalArgumentException("the key has a lease, which others may revoke; put it again without a lease");
+                    throw new IllegalArgumentException(
+                            "the key has a lease, which others may revoke; put it again without a lease");
                 } else if (key.size() > BYTES_MAX) {
                     throw new IllegalArgumentException("the key is longer than " + BYTES_MAX + " bytes");
                 } else if (key.startsWith(PREFIXES) && key.size() > PREFIXES.size()) {
@@ -89,7 +91,8 @@ record StoredLimits(
                 } else if (key.equals(DEFAULT)) {
                     defaults = ofUser(limit.getValue(), null);
                 } else {
-                    throw new IllegalArgumentException("the key names no prefix and no user; delete it, and use 'quoin limit set'");
+                    throw new IllegalArgumentException(
+                            "the key names no prefix and no user; delete it, and use 'quoin limit set'");
                 }
             } catch (IllegalArgumentException e) {
                 ignored.accept(Refusals.quoted(key) + ": " + e.getMessage());

@@ -34,8 +34,8 @@ record ClaimRules(
         expect(claims, audienceClaim, audiences);
         for (String audience : values(claims, audienceClaim)) {
             if (!trustedAudiences.isEmpty() && !audiences.contains(audience) && !trustedAudiences.contains(audience)) {
-                throw new BadJOSEException(
-                        "the claim " + audienceClaim + " also has " + audience + ", which is not listed as a trusted-audience");
+                throw new BadJOSEException("the claim " + audienceClaim + " also has " + audience
+                        + ", which is not listed as a trusted-audience");
             }
         }
         for (Map.Entry<String, String> claim : required) {

@@ -56,7 +56,9 @@ record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCa
         Map<String, List<String>> options = new HashMap<>();
         for (String option : text.split(",", -1)) {
             String[] pair = option.strip().split("=", 2);
-            require(pair.length == 2 && NAMES.contains(pair[0]), "the option \"" + option + "\" is not valid; write NAME=VALUE with one of the names " + NAMES);
+            require(
+                    pair.length == 2 && NAMES.contains(pair[0]),
+                    "the option \"" + option + "\" is not valid; write NAME=VALUE with one of the names " + NAMES);
             require(
                     !options.containsKey(pair[0]) || REPEATABLE.contains(pair[0]),
                     pair[0] + " is given twice; separate issuers with ;");

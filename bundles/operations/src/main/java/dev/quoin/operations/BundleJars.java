@@ -150,7 +150,9 @@ record BundleJars(
             fallback.write(sources);
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot write " + fallback.file() + ": " + FailureText.of(e, fallback.file()), "Check free space and write permission.", e);
+                    "cannot write " + fallback.file() + ": " + FailureText.of(e, fallback.file()),
+                    "Check free space and write permission.",
+                    e);
         }
     }
 }

@@ -53,7 +53,9 @@ final class FrameworkNotifier {
     void notOpened(Throwable failure, boolean closing) {
         String reason = FailureText.of(failure);
         if (isNew(reason)) {
-            LOG.atError().setCause(FailureText.isComplete(failure) && !LOG.isDebugEnabled() ? null : failure).log("failed to start the member: " + reason);
+            LOG.atError()
+                    .setCause(FailureText.isComplete(failure) && !LOG.isDebugEnabled() ? null : failure)
+                    .log("failed to start the member: " + reason);
         }
         if (!closing) {
             failed(reason);

@@ -86,13 +86,15 @@ final class Rules {
 
     private static void readable(String file) throws FlagValueException {
         if (!file.isEmpty() && !new File(file).canRead()) {
-            throw new FlagValueException("cannot read " + Quoted.text(file) + "; check that the file exists, and that the member's user may read it");
+            throw new FlagValueException("cannot read " + Quoted.text(file)
+                    + "; check that the file exists, and that the member's user may read it");
         }
     }
 
     private static void valueMemory(Object value) throws FlagValueException {
         if (value instanceof Long mebibytes && (mebibytes < VALUES_MIB_MIN || mebibytes > VALUES_MIB_MAX)) {
-            throw new FlagValueException("expected " + VALUES_MIB_MIN + " to " + VALUES_MIB_MAX + " MiB, got " + mebibytes);
+            throw new FlagValueException(
+                    "expected " + VALUES_MIB_MIN + " to " + VALUES_MIB_MAX + " MiB, got " + mebibytes);
         }
     }
 

@@ -86,7 +86,8 @@ final class MemberTracker {
             Throwable cause = e.getCause();
             throw new OperationException(cause == null ? e.toString() : String.valueOf(cause.getMessage()), "", e);
         } catch (TimeoutException e) {
-            throw new OperationException("the member did not respond within " + seconds + " s; see quoin:status", "", e);
+            throw new OperationException(
+                    "the member did not respond within " + seconds + " s; see quoin:status", "", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OperationException("interrupted", "", e);

@@ -62,7 +62,8 @@ final class LogDirectory {
         context.retained().close();
         for (String name : disk.list(directory)) {
             if (name.endsWith(".wal") || name.endsWith(".wal.broken")) {
-                throw new WalException("cannot create a WAL in " + directory + ": it already holds " + name + "; check --data-dir and --wal-dir");
+                throw new WalException("cannot create a WAL in " + directory + ": it already holds " + name
+                        + "; check --data-dir and --wal-dir");
             }
         }
         disk.createDirectories(directory);

@@ -66,7 +66,9 @@ final class CaFiles {
             Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
             return Files.writeString(file, both, StandardCharsets.ISO_8859_1).toString();
         } catch (IOException e) {
-            throw new Refusal(Form.FATAL, "cannot combine " + first + " and " + second + " in " + file + ": " + FailureText.of(e));
+            throw new Refusal(
+                    Form.FATAL,
+                    "cannot combine " + first + " and " + second + " in " + file + ": " + FailureText.of(e));
         }
     }
 }

@@ -14,7 +14,9 @@ public final class ProxyMode {
         boolean proxy = Files.isDirectory(data.resolve("proxy"));
         if (member && proxy) {
             throw new Refusal(
-                    Refusal.Form.FATAL, "invalid datadir; both member and proxy directories exist in " + data + "; move away the one that is not needed, or use another --data-dir");
+                    Refusal.Form.FATAL,
+                    "invalid datadir; both member and proxy directories exist in " + data
+                            + "; move away the one that is not needed, or use another --data-dir");
         }
         if (proxy && !hasProxy(settings)) {
             throw new Refusal(

@@ -61,7 +61,8 @@ final class Validation {
             throw refusal("multi logoutput for \"default\" is not supported yet");
         }
         if (LogLevel.named(settings.text("log-level")).isEmpty() && !settings.isOn("debug")) {
-            throw refusal("--log-level has the unknown level " + Quoted.text(settings.text("log-level")) + "; use debug, info, warn, error, panic or fatal");
+            throw refusal("--log-level has the unknown level " + Quoted.text(settings.text("log-level"))
+                    + "; use debug, info, warn, error, panic or fatal");
         }
         String format = settings.text("log-format");
         if (!format.equals("json") && !format.equals("console")) {

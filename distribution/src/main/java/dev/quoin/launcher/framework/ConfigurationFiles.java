@@ -45,7 +45,10 @@ public final class ConfigurationFiles {
     public static Path directory(Path home, Map<String, String> environment) throws Refusal {
         String named = environment.getOrDefault(VARIABLE, "");
         if (!named.isEmpty() && !Files.isDirectory(Path.of(named))) {
-            throw new Refusal(Form.FATAL, VARIABLE + " is not a directory: " + named + "; set it to the directory of the .cfg files, or unset it");
+            throw new Refusal(
+                    Form.FATAL,
+                    VARIABLE + " is not a directory: " + named
+                            + "; set it to the directory of the .cfg files, or unset it");
         }
         return named.isEmpty() ? home.resolve("etc") : Path.of(named);
     }

@@ -69,7 +69,10 @@ public final class ConfigurationWriter implements ConfigurationWatcher.Target {
     private void change(String pid, Change change) throws Refusal {
         Object admin = NamedService.find(context, SERVICE)
                 .<Object>map(context::getService)
-                .orElseThrow(() -> new Refusal(Form.FATAL, "none of the chosen features installs Config Admin;" + " add the feature server to etc/features.cfg or QUOIN_FEATURES"));
+                .orElseThrow(() -> new Refusal(
+                        Form.FATAL,
+                        "none of the chosen features installs Config Admin;"
+                                + " add the feature server to etc/features.cfg or QUOIN_FEATURES"));
         try {
             ClassLoader loader = admin.getClass().getClassLoader();
             Class<?> adminType = Class.forName(SERVICE, false, loader);

@@ -61,7 +61,10 @@ public final class FeatureList {
                 content.append(line.strip().startsWith("#") ? "" : line).append(' ');
             }
         } catch (IOException e) {
-            throw new Refusal(Form.FATAL, "cannot read " + CHOICE_FILE + ": " + FailureText.of(e) + "; restore the file, or name the features in QUOIN_FEATURES");
+            throw new Refusal(
+                    Form.FATAL,
+                    "cannot read " + CHOICE_FILE + ": " + FailureText.of(e)
+                            + "; restore the file, or name the features in QUOIN_FEATURES");
         }
         return names(content.toString());
     }
@@ -102,7 +105,8 @@ public final class FeatureList {
         }
         Feature feature = known.get(name);
         if (feature == null) {
-            throw new Refusal(Form.FATAL, "the distribution has no feature " + Quoted.text(name) + "; choose from " + names());
+            throw new Refusal(
+                    Form.FATAL, "the distribution has no feature " + Quoted.text(name) + "; choose from " + names());
         }
         for (String needed : feature.features()) {
             expand(needed, seen, bundles);
@@ -144,7 +148,9 @@ public final class FeatureList {
     public static Path jar(Path home, String url) throws Refusal {
         String[] part = url.startsWith("mvn:") ? url.substring("mvn:".length()).split("/", -1) : new String[0];
         if (part.length < 3 || part.length > 5) {
-            throw new Refusal(Form.FATAL, "a feature names the bundle " + url + "; write it as mvn:GROUP/ARTIFACT/VERSION in features/*.xml");
+            throw new Refusal(
+                    Form.FATAL,
+                    "a feature names the bundle " + url + "; write it as mvn:GROUP/ARTIFACT/VERSION in features/*.xml");
         }
         String type = part.length > 3 ? part[3] : "jar";
         String classifier = part.length > 4 ? "-" + part[4] : "";

@@ -83,7 +83,9 @@ public final class CustomDistribution {
     public int write(Path tarball) throws Refusal {
         String root = tarball.getFileName().toString();
         if (!root.endsWith(SUFFIX)) {
-            throw new Refusal(Form.USAGE, "the tarball's name " + tarball + " does not end with " + SUFFIX + "; correct --output");
+            throw new Refusal(
+                    Form.USAGE,
+                    "the tarball's name " + tarball + " does not end with " + SUFFIX + "; correct --output");
         }
         root = root.substring(0, root.length() - SUFFIX.length());
         Map<String, Path> files = new TreeMap<>();
@@ -215,7 +217,10 @@ public final class CustomDistribution {
 
     private static Path present(Path jar) throws Refusal {
         if (!Files.isReadable(jar)) {
-            throw new Refusal(Form.RAW, "a bundle of a chosen feature is missing: " + jar + "; leave its feature out of --features, or give a complete distribution in --from");
+            throw new Refusal(
+                    Form.RAW,
+                    "a bundle of a chosen feature is missing: " + jar
+                            + "; leave its feature out of --features, or give a complete distribution in --from");
         }
         return jar;
     }

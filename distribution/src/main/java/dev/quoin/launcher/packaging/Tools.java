@@ -31,7 +31,9 @@ public final class Tools {
             for (String name : choice.strip().split("\\s*,\\s*", -1)) {
                 if (!LIBRARIES.containsKey(name)) {
                     throw new Refusal(
-                            Form.USAGE, "there is no tool \"" + name + "\"; --tools takes all, none, or a list from " + new TreeSet<>(LIBRARIES.keySet()));
+                            Form.USAGE,
+                            "there is no tool \"" + name + "\"; --tools takes all, none, or a list from "
+                                    + new TreeSet<>(LIBRARIES.keySet()));
                 }
                 if (!Files.exists(from.resolve("bin").resolve(name))) {
                     throw new Refusal(

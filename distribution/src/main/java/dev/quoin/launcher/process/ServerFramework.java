@@ -256,7 +256,8 @@ public final class ServerFramework {
         } catch (IOException | IllegalArgumentException e) {
             throw new Refusal(
                     Form.FATAL,
-                    "cannot restore the bundles from before an unfinished deployment: " + FailureText.of(e) + "; correct that, or delete " + fallback.file() + " to start with the present bundles");
+                    "cannot restore the bundles from before an unfinished deployment: " + FailureText.of(e)
+                            + "; correct that, or delete " + fallback.file() + " to start with the present bundles");
         }
     }
 

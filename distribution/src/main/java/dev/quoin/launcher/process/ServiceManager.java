@@ -72,7 +72,8 @@ public final class ServiceManager {
         byte[] path = name.getBytes(StandardCharsets.UTF_8);
         boolean isAbstract = name.startsWith("@");
         if (path.length > PATH_BYTES_MAX || !(isAbstract || name.startsWith("/"))) {
-            throw new IOException(SOCKET + " is " + name + ", but must be an absolute path or @NAME of at most " + PATH_BYTES_MAX + " bytes");
+            throw new IOException(SOCKET + " is " + name + ", but must be an absolute path or @NAME of at most "
+                    + PATH_BYTES_MAX + " bytes");
         }
         if (isAbstract) {
             path[0] = 0;

@@ -66,7 +66,9 @@ public record ProxyPlan(List<String> features, Map<String, Map<String, Object>> 
             for (BundleEntry bundle : bundles) {
                 if (!Files.exists(FeatureList.jar(home, bundle.url()))) {
                     throw new Refusal(
-                            Refusal.Form.FATAL, "this distribution was built without the features " + features + "; start the proxy from a distribution that has them");
+                            Refusal.Form.FATAL,
+                            "this distribution was built without the features " + features
+                                    + "; start the proxy from a distribution that has them");
                 }
             }
             ServerProcess process = ServerProcess.create(home, log, Map.of());

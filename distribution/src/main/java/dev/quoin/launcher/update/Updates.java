@@ -49,7 +49,11 @@ public final class Updates {
     /** Installs a jar of the distribution. */
     public Bundle install(BundleContext context, Path jar, String location) throws Refusal {
         if (!Files.isReadable(jar)) {
-            throw new Refusal(Form.FATAL, "a bundle of a chosen feature is missing: " + jar + "; install the distribution again, or remove that feature from etc/features.cfg" + " or QUOIN_FEATURES");
+            throw new Refusal(
+                    Form.FATAL,
+                    "a bundle of a chosen feature is missing: " + jar
+                            + "; install the distribution again, or remove that feature from etc/features.cfg"
+                            + " or QUOIN_FEATURES");
         }
         String prefix = UpdateNames.prefix(jar);
         boolean candidates = unused.stream().anyMatch(file -> name(file).startsWith(prefix));

@@ -56,11 +56,13 @@ public record Content(
         }
         for (String name : requiredFilters) {
             if (!name.matches(NAME)) {
-                throw new DeployException("the required filter \"" + name + "\" is not the symbolic name of a bundle;" + " give the Bundle-SymbolicName of the filter's jar");
+                throw new DeployException("the required filter \"" + name + "\" is not the symbolic name of a bundle;"
+                        + " give the Bundle-SymbolicName of the filter's jar");
             }
         }
         if (!engine.isEmpty() && !engine.matches(NAME)) {
-            throw new DeployException("\"" + engine + "\" is not the name of a storage engine; 'quoin backend list' shows the names");
+            throw new DeployException(
+                    "\"" + engine + "\" is not the name of a storage engine; 'quoin backend list' shows the names");
         }
         for (Map.Entry<String, Map<String, Setting>> configuration : configurations.entrySet()) {
             validateConfiguration(configuration.getKey(), configuration.getValue());
@@ -69,7 +71,8 @@ public record Content(
 
     private static void validateConfiguration(String pid, Map<String, Setting> properties) throws DeployException {
         if (!pid.matches("[\\w.$-]{1,200}(~" + NAME + ")?")) {
-            throw new DeployException("the configuration name \"" + pid + "\" is neither a PID nor FACTORY~NAME;" + " write a name such as com.example.web or com.example.pool~orders");
+            throw new DeployException("the configuration name \"" + pid + "\" is neither a PID nor FACTORY~NAME;"
+                    + " write a name such as com.example.web or com.example.pool~orders");
         } else if (pid.matches("dev\\.quoin\\.(member|endpoint|log|proxy|deploy)([.~].*)?")) {
             throw new DeployException(
                     "the configuration " + pid + " cannot be deployed; set it with each member's flags");

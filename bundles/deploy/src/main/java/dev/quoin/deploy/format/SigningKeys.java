@@ -68,7 +68,8 @@ public final class SigningKeys {
     /** Returns a file's text without comments. Dropping zero bytes makes the keys of a UTF-16 file readable too. */
     private static String read(String file) throws DeployException {
         if (PRIVATE.matcher(file).find()) {
-            throw new DeployException("a private key was given in place of a file name;" + " give the path of a key file, and give members only the public key");
+            throw new DeployException("a private key was given in place of a file name;"
+                    + " give the path of a key file, and give members only the public key");
         }
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             return new String(in.readNBytes(FILE_BYTES_MAX), UTF_8)

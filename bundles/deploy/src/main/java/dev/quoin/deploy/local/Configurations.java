@@ -205,7 +205,9 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             return Files.readString(file).replaceAll("\\A\uFEFF|\\r?\\n\\z", "");
         } catch (IOException | InvalidPathException e) {
             throw new DeployException(
-                    subject + " needs the UTF-8 file " + path + ", which the member cannot read: " + FailureText.of(e, path), e);
+                    subject + " needs the UTF-8 file " + path + ", which the member cannot read: "
+                            + FailureText.of(e, path),
+                    e);
         }
     }
 }

@@ -179,7 +179,8 @@ public final class FrameworkInstallation implements Installation {
                                 active.contains(entry.getKey())));
             } catch (IOException e) {
                 throw new DeployException(
-                        "cannot read the jar of " + entry.getKey() + ": " + FailureText.of(e) + "; if it was removed, restart the member",
+                        "cannot read the jar of " + entry.getKey() + ": " + FailureText.of(e)
+                                + "; if it was removed, restart the member",
                         e);
             }
         }

@@ -37,7 +37,8 @@ public record Inspector(
         Content running = state.running();
         try {
             if (managed == null) {
-                throw new DeployException("the bundle operations is not running, or is of an earlier release;" + " 'quoin bundles' on the member shows its state");
+                throw new DeployException("the bundle operations is not running, or is of an earlier release;"
+                        + " 'quoin bundles' on the member shows its state");
             }
             Inventory inventory = installation.inventory(managed);
             Map<String, String> originals = new TreeMap<>();

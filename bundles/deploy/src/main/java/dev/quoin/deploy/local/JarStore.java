@@ -59,8 +59,8 @@ public final class JarStore {
             Files.createDirectories(directory);
             long needed = 2 * jar.size() + SPARE_BYTES;
             if (!Files.exists(partial(jar)) && Files.getFileStore(directory).getUsableSpace() < needed) {
-                throw new DeployException(
-                        jar.label() + " needs " + (needed >> 20) + " MiB of free space in " + directory + "; free some space on the member's disk");
+                throw new DeployException(jar.label() + " needs " + (needed >> 20) + " MiB of free space in "
+                        + directory + "; free some space on the member's disk");
             }
             try (FileChannel channel =
                     FileChannel.open(partial(jar), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -130,6 +130,7 @@ public final class JarStore {
     }
 
     private DeployException unwritable(Artifact jar, IOException cause) {
-        return new DeployException("cannot store " + jar.label() + " in " + directory + ": " + FailureText.of(cause, directory), cause);
+        return new DeployException(
+                "cannot store " + jar.label() + " in " + directory + ": " + FailureText.of(cause, directory), cause);
     }
 }

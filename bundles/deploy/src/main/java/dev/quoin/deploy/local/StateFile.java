@@ -32,7 +32,8 @@ public final class StateFile implements StateStore {
             }
         } catch (IOException | DeployException e) {
             throw new DeployException(
-                    "cannot read " + file + " (" + FailureText.of(e, file) + "); if it is damaged, delete it, and the member takes the deployment from the cluster",
+                    "cannot read " + file + " (" + FailureText.of(e, file)
+                            + "); if it is damaged, delete it, and the member takes the deployment from the cluster",
                     e);
         }
     }

@@ -105,7 +105,8 @@ public record DeployService(Services services, CommandRequests requests, Executo
         } else if (failure instanceof IOException || services.isStopping()) {
             return Status.UNAVAILABLE.withDescription(FailureText.of(failure));
         } else if (failure instanceof RejectedExecutionException) {
-            return Status.UNAVAILABLE.withDescription("the member is serving too many requests about deployments; try again in a moment");
+            return Status.UNAVAILABLE.withDescription(
+                    "the member is serving too many requests about deployments; try again in a moment");
         }
         LOG.error("failed to serve a request of quoin deploy", failure);
         return Status.INTERNAL.withDescription(failure + "; see the member's log");

@@ -14,8 +14,8 @@ public interface Trust {
         verify(signed);
         Deployment deployment = signed.read();
         if (!deployment.cluster().equals(cluster)) {
-            throw new DeployException(
-                    "the deployment is for the cluster " + deployment.cluster() + ", but the member is in the cluster " + cluster);
+            throw new DeployException("the deployment is for the cluster " + deployment.cluster()
+                    + ", but the member is in the cluster " + cluster);
         } else if (deployment.serial() <= serial) {
             throw new DeployException("deployment " + deployment.serial() + " is not newer than deployment " + serial
                     + ", which the member has accepted");

@@ -68,7 +68,9 @@ public final class FailureText {
         for (int i = 0; i < CAUSES_MAX; i++) {
             Throwable cause = inner.getCause();
             String message = inner.getMessage();
-            if (cause == null || message == null || !(message.equals(cause.toString()) || message.equals(cause.getMessage()))) {
+            if (cause == null
+                    || message == null
+                    || !(message.equals(cause.toString()) || message.equals(cause.getMessage()))) {
                 break;
             }
             inner = cause;

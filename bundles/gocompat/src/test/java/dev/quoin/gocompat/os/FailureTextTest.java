@@ -28,7 +28,8 @@ class FailureTextTest {
         assertThat(FailureText.of(new FileAlreadyExistsException("f"))).isEqualTo("f: file exists");
         assertThat(FailureText.of(new NotDirectoryException("f"))).isEqualTo("f: not a directory");
         assertThat(FailureText.of(new DirectoryNotEmptyException("f"))).isEqualTo("f: directory not empty");
-        assertThat(FailureText.of(new AccessDeniedException("f", null, "locked"))).isEqualTo("f: locked");
+        assertThat(FailureText.of(new AccessDeniedException("f", null, "locked")))
+                .isEqualTo("f: locked");
     }
 
     @Test
@@ -48,9 +49,12 @@ class FailureTextTest {
 
     @Test
     void skipsOnlyWrappersWithoutAMessageOfTheirOwn() {
-        assertThat(FailureText.of(new CompletionException(new UncheckedIOException(missing)))).isEqualTo("f: no such file or directory");
-        assertThat(FailureText.of(new IOException(missing.getMessage(), missing))).isEqualTo("f: no such file or directory");
-        assertThat(FailureText.of(new IOException("invalid key", new IOException("a secret")))).isEqualTo("invalid key");
+        assertThat(FailureText.of(new CompletionException(new UncheckedIOException(missing))))
+                .isEqualTo("f: no such file or directory");
+        assertThat(FailureText.of(new IOException(missing.getMessage(), missing)))
+                .isEqualTo("f: no such file or directory");
+        assertThat(FailureText.of(new IOException("invalid key", new IOException("a secret"))))
+                .isEqualTo("invalid key");
     }
 
     @Test
@@ -61,9 +65,12 @@ class FailureTextTest {
 
     @Test
     void aDefectOrAnUntoldCauseNeedsItsStackTrace() {
-        assertThat(FailureText.isComplete(new IOException("cannot open " + FailureText.of(missing), missing))).isTrue();
-        assertThat(FailureText.isComplete(new IOException("cannot open", missing))).isFalse();
-        assertThat(FailureText.isComplete(new IOException(new IllegalStateException("defect")))).isFalse();
+        assertThat(FailureText.isComplete(new IOException("cannot open " + FailureText.of(missing), missing)))
+                .isTrue();
+        assertThat(FailureText.isComplete(new IOException("cannot open", missing)))
+                .isFalse();
+        assertThat(FailureText.isComplete(new IOException(new IllegalStateException("defect"))))
+                .isFalse();
         assertThat(FailureText.isComplete(new NoClassDefFoundError("a/B"))).isFalse();
     }
 }

@@ -86,7 +86,9 @@ public final class AddedBundles {
             FileOperations.syncDirectory(directory);
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot write to " + directory + ": " + FailureText.of(e, directory), "Check free space and write permission.", e);
+                    "cannot write to " + directory + ": " + FailureText.of(e, directory),
+                    "Check free space and write permission.",
+                    e);
         }
     }
 

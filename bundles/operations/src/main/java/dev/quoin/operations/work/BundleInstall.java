@@ -92,7 +92,8 @@ public final class BundleInstall {
 
     private List<CandidateJar> read(List<Path> files) throws OperationException {
         if (files.isEmpty() || files.size() > FILES_MAX) {
-            throw new OperationException("one command installs 1 to " + FILES_MAX + " jars, but " + files.size() + " were given", "");
+            throw new OperationException(
+                    "one command installs 1 to " + FILES_MAX + " jars, but " + files.size() + " were given", "");
         }
         List<CandidateJar> jars = new ArrayList<>();
         Set<String> names = new HashSet<>();

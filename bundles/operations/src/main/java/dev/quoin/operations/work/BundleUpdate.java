@@ -245,7 +245,9 @@ public final class BundleUpdate {
 
     private void resolve(Bundle target) throws OperationException {
         if (!wiring().resolveBundles(List.of(target))) {
-            throw new OperationException(InstalledBundles.name(target) + " has unresolved imports", "quoin bundles --all lists what is" + " installed.");
+            throw new OperationException(
+                    InstalledBundles.name(target) + " has unresolved imports",
+                    "quoin bundles --all lists what is" + " installed.");
         }
     }
 

@@ -92,9 +92,7 @@ public final class OperationThread implements AutoCloseable {
             } else {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 operation.end(
-                        Outcome.FAILED,
-                        deadlines.explain(FailureText.of(cause)),
-                        "See the member's log for details.");
+                        Outcome.FAILED, deadlines.explain(FailureText.of(cause)), "See the member's log for details.");
             }
         });
     }

@@ -74,7 +74,9 @@ public final class Overrides {
                 name = UpdateNames.of(jar);
             } catch (IOException e) {
                 throw new OperationException(
-                        "cannot read " + jar + ": " + FailureText.of(e, jar), "If the distribution was replaced, restart the member.", e);
+                        "cannot read " + jar + ": " + FailureText.of(e, jar),
+                        "If the distribution was replaced, restart the member.",
+                        e);
             }
             updateNames.put(location, name);
         }
@@ -95,7 +97,9 @@ public final class Overrides {
             return staged;
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot copy " + jar + " to " + directory + ": " + FailureText.of(e), "Check free space and write permission.", e);
+                    "cannot copy " + jar + " to " + directory + ": " + FailureText.of(e),
+                    "Check free space and write permission.",
+                    e);
         }
     }
 
@@ -110,7 +114,8 @@ public final class Overrides {
             sync();
         } catch (IOException e) {
             throw new OperationException(
-                    "the update is active but will not survive a restart: cannot write " + place + ": " + FailureText.of(e, place),
+                    "the update is active but will not survive a restart: cannot write " + place + ": "
+                            + FailureText.of(e, place),
                     "Fix the disk problem and repeat the update.",
                     e);
         }
@@ -139,7 +144,8 @@ public final class Overrides {
             Files.deleteIfExists(place);
             sync();
         } catch (IOException e) {
-            throw new OperationException("cannot remove " + place + ": " + FailureText.of(e, place), "Remove it manually.", e);
+            throw new OperationException(
+                    "cannot remove " + place + ": " + FailureText.of(e, place), "Remove it manually.", e);
         }
     }
 

@@ -35,7 +35,8 @@ final class ClusterFile {
         try {
             Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
         } catch (IOException e) {
-            throw new IOException("cannot create the proxy's directory " + directory + ": " + FailureText.of(e, directory), e);
+            throw new IOException(
+                    "cannot create the proxy's directory " + directory + ": " + FailureText.of(e, directory), e);
         }
         return new ClusterFile(directory.resolve("cluster"));
     }
@@ -48,7 +49,10 @@ final class ClusterFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
-            throw new IOException("cannot read " + file + ": " + FailureText.of(e, file) + "; delete it to start from --initial-cluster again", e);
+            throw new IOException(
+                    "cannot read " + file + ": " + FailureText.of(e, file)
+                            + "; delete it to start from --initial-cluster again",
+                    e);
         }
     }
 

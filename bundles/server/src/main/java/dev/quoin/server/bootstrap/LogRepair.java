@@ -45,7 +45,10 @@ final class LogRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
     private static final String HELP =
-            ". Copy the WAL file back from a backup. Otherwise, in a cluster, remove this member" + " and add it again with an empty --data-dir;" + " with a single member, restore a snapshot into a new --data-dir, which loses the" + " writes since that snapshot";
+            ". Copy the WAL file back from a backup. Otherwise, in a cluster, remove this member"
+                    + " and add it again with an empty --data-dir;"
+                    + " with a single member, restore a snapshot into a new --data-dir, which loses the"
+                    + " writes since that snapshot";
 
     private final MemberDependencies dependencies;
     private final DataDirectory directory;
@@ -74,7 +77,9 @@ final class LogRepair {
         }
         long index = ConsistentIndex.read(store);
         if (index > found.end().index() || index < point.index()) {
-            throw new BootException(damage.getMessage() + "; the backend is at index " + index + ", outside the WAL's entries " + point.index() + " to " + found.end().index() + HELP);
+            throw new BootException(
+                    damage.getMessage() + "; the backend is at index " + index + ", outside the WAL's entries "
+                            + point.index() + " to " + found.end().index() + HELP);
         }
         V2Store tree = start.isPresent()
                 ? dependencies.v2stores().recover(start.get().data())
@@ -203,8 +208,8 @@ final class LogRepair {
         if (below == above || (below <= kept && kept <= above)) {
             return below == above ? below : kept;
         }
-        throw new BootException(
-                "the term of the lost entry " + index + " is unknown, and lies between " + below + " and " + above + HELP);
+        throw new BootException("the term of the lost entry " + index + " is unknown, and lies between " + below
+                + " and " + above + HELP);
     }
 
     /** A configuration with sorted ids, so that two can be compared. */

@@ -44,7 +44,8 @@ final class StoreReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(StoreReplacement.class);
     private static final long EVERY_INDEX = -1;
     private static final String HELP =
-            "; in a cluster, run etcdutl rebuild on this member, and otherwise restore a snapshot," + " which loses the writes since that snapshot";
+            "; in a cluster, run etcdutl rebuild on this member, and otherwise restore a snapshot,"
+                    + " which loses the writes since that snapshot";
 
     private final MemberOptions options;
     private final DataDirectory directory;
@@ -186,7 +187,8 @@ final class StoreReplacement {
             throw e;
         } catch (IOException e) {
             throw new IOException(
-                    "cannot copy " + plan.file() + " to a checkpoint: " + FailureText.of(e, plan.file()) + "; the database is unchanged. Check the disk and its free space, then start again",
+                    "cannot copy " + plan.file() + " to a checkpoint: " + FailureText.of(e, plan.file())
+                            + "; the database is unchanged. Check the disk and its free space, then start again",
                     e);
         }
     }
@@ -225,7 +227,8 @@ final class StoreReplacement {
             String help =
                     switch (plan.source()) {
                         case ETCD_DATABASE ->
-                            "; copy the file back from a backup, or, in a cluster, remove this member and add it" + " again with an empty --data-dir";
+                            "; copy the file back from a backup, or, in a cluster, remove this member and add it"
+                                    + " again with an empty --data-dir";
                         case CHECKPOINT ->
                             HELP + ". If no v2 keys were migrated to v3, the log holds all data: move the file away"
                                     + " and start again";

@@ -169,7 +169,9 @@ final class StoredLog {
         }
         InitialCluster initial = source.initialCluster(false);
         if (initial.memberId() != metadata.getNodeID() || initial.clusterId() != metadata.getClusterID()) {
-            throw new BootException("the log in " + directory.wal() + " was created for member " + MemberIds.hex(metadata.getNodeID()) + " of cluster " + MemberIds.hex(metadata.getClusterID()) + " but never used; give the --initial-cluster of that start, or an empty --data-dir");
+            throw new BootException("the log in " + directory.wal() + " was created for member "
+                    + MemberIds.hex(metadata.getNodeID()) + " of cluster " + MemberIds.hex(metadata.getClusterID())
+                    + " but never used; give the --initial-cluster of that start, or an empty --data-dir");
         }
         return initial.peers();
     }

@@ -174,8 +174,9 @@ final class PageFile implements AutoCloseable {
         return Stream.of(first, second)
                 .flatMap(reading -> reading.usable().stream())
                 .max((a, b) -> Long.compareUnsigned(a.transaction(), b.transaction()))
-                .orElseThrow(() -> new DamagedImageException(
-                        "%s: is not an etcd database, or is damaged: page 0 %s, and page 1 %s".formatted(name, first.reason(), second.reason())));
+                .orElseThrow(() ->
+                        new DamagedImageException("%s: is not an etcd database, or is damaged: page 0 %s, and page 1 %s"
+                                .formatted(name, first.reason(), second.reason())));
     }
 
     /** Where page 0 is unusable, the page size is unknown: page 1 is looked for at each possible one. */

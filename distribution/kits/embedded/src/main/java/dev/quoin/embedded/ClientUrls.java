@@ -15,7 +15,8 @@ record ClientUrls(List<String> listening, List<String> advertised) {
         return Stream.of(plain, advertised.stream(), listening.stream())
                 .flatMap(urls -> urls)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the member has no client URL; give it one with clientUrls"))
+                .orElseThrow(
+                        () -> new IllegalStateException("the member has no client URL; give it one with clientUrls"))
                 .replaceFirst("//(0\\.0\\.0\\.0|\\[::])?:", "//127.0.0.1:");
     }
 }

@@ -128,8 +128,8 @@ public final class Distribution {
     private Feature feature(String name) {
         Feature feature = known.get(name);
         if (feature == null) {
-            throw new IllegalArgumentException(
-                    "the distribution has no feature \"" + name + "\"; choose from " + shortNames(known.keySet().stream()));
+            throw new IllegalArgumentException("the distribution has no feature \"" + name + "\"; choose from "
+                    + shortNames(known.keySet().stream()));
         }
         return feature;
     }

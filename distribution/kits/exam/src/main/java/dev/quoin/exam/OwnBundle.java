@@ -20,7 +20,8 @@ final class OwnBundle {
     /** @throws IllegalArgumentException if it is not a bundle */
     static void check(Path location) throws IOException {
         if (!Files.exists(location)) {
-            throw new IllegalArgumentException("there is no bundle at " + location.toAbsolutePath() + "; build it before the test runs, or correct the path");
+            throw new IllegalArgumentException("there is no bundle at " + location.toAbsolutePath()
+                    + "; build it before the test runs, or correct the path");
         }
         if (manifest(location).getMainAttributes().getValue("Bundle-SymbolicName") == null) {
             throw new IllegalArgumentException(location.toAbsolutePath() + " has no Bundle-SymbolicName in "

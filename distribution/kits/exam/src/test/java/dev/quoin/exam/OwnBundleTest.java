@@ -41,7 +41,8 @@ final class OwnBundleTest {
     void saysWhyALocationIsNoBundle() throws IOException {
         Path text = Files.writeString(classes.resolve("own.jar"), "text");
 
-        assertThatThrownBy(() -> OwnBundle.check(classes.resolve("missing"))).hasMessageStartingWith("there is no bundle at ");
+        assertThatThrownBy(() -> OwnBundle.check(classes.resolve("missing")))
+                .hasMessageStartingWith("there is no bundle at ");
         assertThatThrownBy(() -> OwnBundle.check(text)).hasMessageContaining("is not a jar");
         assertThatThrownBy(() -> OwnBundle.check(classes)).hasMessageContaining("has no Bundle-SymbolicName");
     }

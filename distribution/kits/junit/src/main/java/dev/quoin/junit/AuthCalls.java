@@ -23,7 +23,8 @@ final class AuthCalls {
 
     static AuthCalls to(MemberRun member, ClassLoader loader) throws Exception {
         // This channel is always there. The member's own appears a moment after the member serves.
-        Object channel = Objects.requireNonNull(member.service(CHANNEL, "(quoin.role=api)"), "the member has no v3 API; add api-v3 to its features");
+        Object channel = Objects.requireNonNull(
+                member.service(CHANNEL, "(quoin.role=api)"), "the member has no v3 API; add api-v3 to its features");
         Object stub = Launched.answer(
                 loader.loadClass("dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc")
                         .getMethod("newBlockingStub", loader.loadClass(CHANNEL)),

@@ -87,7 +87,10 @@ public final class Cluster implements AutoCloseable {
             }
             LockSupport.parkNanos(POLL_NANOS);
         } while (System.nanoTime() < end);
-        throw new ClusterException("there is no leader among " + members + " after " + LEADER_SECONDS_MAX + " s; start or heal a majority of the members", new IllegalStateException());
+        throw new ClusterException(
+                "there is no leader among " + members + " after " + LEADER_SECONDS_MAX
+                        + " s; start or heal a majority of the members",
+                new IllegalStateException());
     }
 
     /** Returns the running members other than the leader. It blocks and fails as {@link #leader} does. */

@@ -47,7 +47,8 @@ public final class ClusterBuilder {
 
     ClusterBuilder(int members) {
         if (members < 1 || members > Cluster.MEMBERS_MAX) {
-            throw new IllegalArgumentException("a cluster must have 1 to " + Cluster.MEMBERS_MAX + " members, not " + members);
+            throw new IllegalArgumentException(
+                    "a cluster must have 1 to " + Cluster.MEMBERS_MAX + " members, not " + members);
         }
         this.members = members;
     }
@@ -62,7 +63,9 @@ public final class ClusterBuilder {
         for (String flag : more) {
             String name = flag.replaceFirst("^--?", "").replaceFirst("=.*", "");
             if (!flag.startsWith("-") || OURS.contains(name)) {
-                throw new IllegalArgumentException("a test cannot set " + flag + "; write flags as --name=value, and leave names, addresses and directories" + " to the test kit");
+                throw new IllegalArgumentException("a test cannot set " + flag
+                        + "; write flags as --name=value, and leave names, addresses and directories"
+                        + " to the test kit");
             }
             flags.add(flag);
         }

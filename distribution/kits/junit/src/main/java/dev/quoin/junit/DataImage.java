@@ -49,7 +49,8 @@ final class DataImage {
             TemporaryDirectory.delete(to);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
-        throw new IllegalStateException("cannot copy the data directory " + from + ", because its files keep changing; pause the test's writes before it kills the member");
+        throw new IllegalStateException("cannot copy the data directory " + from
+                + ", because its files keep changing; pause the test's writes before it kills the member");
     }
 
     private static boolean isLog(Path file) {

@@ -58,8 +58,8 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         Cluster cluster = nearest(context)
-                .orElseThrow(() -> new ParameterResolutionException(
-                        "cannot inject a parameter of " + parameter.getDeclaringExecutable() + "; add @Quoin to the test class or method"));
+                .orElseThrow(() -> new ParameterResolutionException("cannot inject a parameter of "
+                        + parameter.getDeclaringExecutable() + "; add @Quoin to the test class or method"));
         return parameter.getParameter().getType() == Cluster.class ? cluster : cluster.member(0);
     }
 

@@ -31,7 +31,8 @@ final class ClientSettings {
         Property.apply("token-file", properties.tokenFile(), file -> {
             if (!file.canRead()
                     || !Objects.requireNonNullElse(properties.username(), "").isEmpty()) {
-                throw new IllegalArgumentException("it must be a readable file, and cannot be combined with quoin.username");
+                throw new IllegalArgumentException(
+                        "it must be a readable file, and cannot be combined with quoin.username");
             }
             builder.tokenFile(file.toPath());
         });

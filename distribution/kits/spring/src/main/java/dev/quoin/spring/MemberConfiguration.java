@@ -44,7 +44,8 @@ class MemberConfiguration {
             throw Property.invalid(
                     "endpoints",
                     properties.endpoints(),
-                    "it cannot be combined with an embedded member;" + " use quoin.member.join, or set quoin.member.enabled=false");
+                    "it cannot be combined with an embedded member;"
+                            + " use quoin.member.join, or set quoin.member.enabled=false");
         }
         // A wrong property of the client must fail the start before the member joins a cluster.
         client.applyTo(Client.builder());

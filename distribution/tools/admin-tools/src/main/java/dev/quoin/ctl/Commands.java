@@ -4,9 +4,7 @@ import dev.quoin.gocompat.os.FailureText;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.logging.LogManager;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -36,9 +34,10 @@ public final class Commands {
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (OutOfMemoryError e) {
-String problem = "out of memory (" + e.getMessage() + "); raise the heap, for example with QUOIN_JAVA_OPTS=-Xmx2g";
-return report(new CommandException(problem), parsed.commandSpec().commandLine());
-} catch (NoClassDefFoundError e) {
+            String problem =
+                    "out of memory (" + e.getMessage() + "); raise the heap, for example with QUOIN_JAVA_OPTS=-Xmx2g";
+            return report(new CommandException(problem), parsed.commandSpec().commandLine());
+        } catch (NoClassDefFoundError e) {
             String missing = "this command needs a distribution with the feature server; missing: " + e.getMessage();
             return report(new CommandException(missing), parsed.commandSpec().commandLine());
         }
@@ -73,6 +72,6 @@ return report(new CommandException(problem), parsed.commandSpec().commandLine())
     /** What to tell the user of a failure. */
     public static String message(Exception failure) {
         String advice = failure instanceof AccessDeniedException ? "; run this command as the member's user" : "";
-return FailureText.of(failure) + advice;
+        return FailureText.of(failure) + advice;
     }
 }

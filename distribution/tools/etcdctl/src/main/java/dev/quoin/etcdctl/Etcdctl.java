@@ -8,7 +8,6 @@ import dev.quoin.etcdctl.v3.V3Commands;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.pem.Certificates;
 import java.util.List;
-import java.util.Objects;
 import java.util.logging.LogManager;
 
 /** The entry point. */
@@ -47,7 +46,10 @@ public final class Etcdctl {
             terminal.report(Exit.error(Exit.ERROR, FailureText.of(e)));
             return Exit.ERROR;
         } catch (OutOfMemoryError e) {
-            terminal.report(Exit.error(Exit.ERROR, "out of memory; ask for fewer keys, or raise the heap, for example with" + " QUOIN_ETCDCTL_OPTS=-Xmx2g"));
+            terminal.report(Exit.error(
+                    Exit.ERROR,
+                    "out of memory; ask for fewer keys, or raise the heap, for example with"
+                            + " QUOIN_ETCDCTL_OPTS=-Xmx2g"));
             return Exit.ERROR;
         }
     }

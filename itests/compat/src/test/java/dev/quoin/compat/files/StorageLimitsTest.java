@@ -155,7 +155,7 @@ class StorageLimitsTest {
             try (Server second = Server.launch(Server.Kind.QUOIN, alias, Map.of())) {
                 assertThat(second.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
                 assertThat(second.process().exitValue()).isEqualTo(1);
-                assertThat(second.log()).contains("in use by another process").doesNotContain("rebuild");
+                assertThat(second.log()).contains("in use by another process").doesNotContain("rebuild", "stacktrace");
             }
             assertThat(data.resolve("member/snap/backend/active")).hasContent(marker);
             assertThat(data.resolve("member/snap/backend/xodus-1")).isNotEmptyDirectory();

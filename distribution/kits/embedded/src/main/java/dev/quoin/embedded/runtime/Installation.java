@@ -70,14 +70,20 @@ public final class Installation implements AutoCloseable {
             installation = new Installation(directory, LibraryLoader.open(libraries(directory.path())), loggers);
         } catch (IOException e) {
             directory.close();
-            throw new UncheckedIOException("cannot unpack Quoin into " + directory.path() + ": " + e + "; check the free space and the permissions of the temporary directory", e);
+            throw new UncheckedIOException(
+                    "cannot unpack Quoin into " + directory.path() + ": " + e
+                            + "; check the free space and the permissions of the temporary directory",
+                    e);
         }
         try {
             installation.connect(heapBytes, directBytes);
             return installation;
         } catch (ReflectiveOperationException e) {
             installation.close();
-            throw new IllegalStateException("the distribution in this jar is of another version than its classes;" + " use the same version for all dev.quoin dependencies", e);
+            throw new IllegalStateException(
+                    "the distribution in this jar is of another version than its classes;"
+                            + " use the same version for all dev.quoin dependencies",
+                    e);
         }
     }
 

@@ -68,7 +68,10 @@ public final class TemporaryDirectory implements AutoCloseable {
             deleteAbandoned(parent, prefix, root);
             return created;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary directory in " + parent + ": " + e + "; use a temporary directory that exists and is writable (the default is java.io.tmpdir)", e);
+            throw new UncheckedIOException(
+                    "cannot create a temporary directory in " + parent + ": " + e
+                            + "; use a temporary directory that exists and is writable (the default is java.io.tmpdir)",
+                    e);
         }
     }
 

@@ -94,7 +94,12 @@ final class ConfigStatus {
             Entry entry = entries.get(pid);
             if (entry == null) {
                 entry = report.omitted() > 0
-                        ? new Entry(pid, 0, 0, "unknown", "the framework's report has no room for this configuration; see its log")
+                        ? new Entry(
+                                pid,
+                                0,
+                                0,
+                                "unknown",
+                                "the framework's report has no room for this configuration; see its log")
                         : new Entry(pid, 0, 0, "pending", "");
             } else if (entry.seen() != revision) {
                 entry = new Entry(pid, entry.seen(), entry.revision(), "pending", "");

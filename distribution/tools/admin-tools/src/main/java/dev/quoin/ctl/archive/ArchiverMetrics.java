@@ -43,7 +43,8 @@ final class ArchiverMetrics {
             server.start();
             return () -> server.stop(0);
         } catch (IOException | IllegalArgumentException e) {
-            throw new CommandException("cannot listen on " + address + ": " + e.getMessage() + "; give another --metrics-address", e);
+            throw new CommandException(
+                    "cannot listen on " + address + ": " + e.getMessage() + "; give another --metrics-address", e);
         }
     }
 

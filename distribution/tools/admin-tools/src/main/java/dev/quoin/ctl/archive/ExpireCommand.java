@@ -63,7 +63,8 @@ final class ExpireCommand extends ReadingCommand {
                     spec.commandLine(), "--keep-bases must be at least 1, and cannot be combined with --retention");
         }
         if (dropTimeline != null && (keepBases != null || retention != null)) {
-            throw new ParameterException(spec.commandLine(), "--drop-timeline cannot be combined with --keep-bases or --retention");
+            throw new ParameterException(
+                    spec.commandLine(), "--drop-timeline cannot be combined with --keep-bases or --retention");
         }
         // Before the lock, which would create the directory.
         Restorer.catalog(store, this).requireContinuable();

@@ -52,7 +52,8 @@ final class GetCommand extends DecryptingCommand {
                 KeyRange range = replica.keyValues().openRange(start, start.concat(Keys.of("\0")), 0)) {
             KeyValue pair = range.cursor(RangeContent.KEYS_AND_VALUES).next();
             if (pair == null) {
-                throw new CommandException(Commands.printable(key) + " did not exist in " + replica.point() + "; 'quoin archive log' shows when keys were written and deleted");
+                throw new CommandException(Commands.printable(key) + " did not exist in " + replica.point()
+                        + "; 'quoin archive log' shows when keys were written and deleted");
             }
             show(pair, replica.point());
         } catch (CompactedException | FutureRevisionException e) {

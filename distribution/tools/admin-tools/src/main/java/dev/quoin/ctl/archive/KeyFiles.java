@@ -37,8 +37,8 @@ final class KeyFiles {
     private static String read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(BYTES_MAX), UTF_8);
-} catch (IOException e) {
-throw new IOException("cannot read the key file " + file + ": " + FailureText.of(e, file), e);
-}
+        } catch (IOException e) {
+            throw new IOException("cannot read the key file " + file + ": " + FailureText.of(e, file), e);
+        }
     }
 }

@@ -71,7 +71,8 @@ final class LogCommand extends DecryptingCommand {
     @Override
     int read(ArchiveStore store) throws IOException {
         if (since > until) {
-            throw new ParameterException(spec.commandLine(), "--since is after --until; give the earlier time in --since");
+            throw new ParameterException(
+                    spec.commandLine(), "--since is after --until; give the earlier time in --since");
         }
         if (since != 0) {
             noteTime("--since", since);

@@ -91,7 +91,8 @@ final class RestorePrefixCommand extends DecryptingCommand {
             throw new ParameterException(spec.commandLine(), "--prefix is empty; to restore all keys, use export");
         }
         if ("".equals(toPrefix)) {
-            throw new ParameterException(spec.commandLine(), "--to-prefix is empty; leave it out to restore the keys under their own names");
+            throw new ParameterException(
+                    spec.commandLine(), "--to-prefix is empty; leave it out to restore the keys under their own names");
         }
         ByteString start = Keys.of(prefix);
         try (Client client = cluster.connect();
@@ -132,7 +133,10 @@ final class RestorePrefixCommand extends DecryptingCommand {
                                 fields(replica.point())));
             }
         } catch (CompletionException e) {
-            throw new CommandException("stopped after " + restored + " keys: " + Clients.reason(e) + "; correct that, and run the command again for the rest", e);
+            throw new CommandException(
+                    "stopped after " + restored + " keys: " + Clients.reason(e)
+                            + "; correct that, and run the command again for the rest",
+                    e);
         } catch (CompactedException | FutureRevisionException e) {
             throw new IllegalStateException("nothing else uses the replica", e);
         }

@@ -62,7 +62,8 @@ final class StatusQuery implements AutoCloseable {
         if (status.isPresent()) {
             return status.get();
         } else if (!statuses.contains(404)) {
-            throw new CommandException("no member gave a status: " + reasons() + "; check --endpoints and the TLS options, and that the members are running");
+            throw new CommandException("no member gave a status: " + reasons()
+                    + "; check --endpoints and the TLS options, and that the members are running");
         }
         // The endpoints are etcd members, earlier releases or proxies.
         List<Member> members = members();

@@ -181,7 +181,9 @@ final class DeployClient implements AutoCloseable {
         return switch (status.getCode()) {
             case UNIMPLEMENTED ->
                 "no member at " + endpoints + " follows deployments; start the members with --deploy-public-keys";
-            case UNAVAILABLE, DEADLINE_EXCEEDED -> "no answer from " + endpoints + ": " + text + "; check --endpoints and the TLS options, and that the members are running";
+            case UNAVAILABLE, DEADLINE_EXCEEDED ->
+                "no answer from " + endpoints + ": " + text
+                        + "; check --endpoints and the TLS options, and that the members are running";
             case PERMISSION_DENIED, UNAUTHENTICATED, INVALID_ARGUMENT -> text + "; give --user with the root role";
             default -> text;
         };

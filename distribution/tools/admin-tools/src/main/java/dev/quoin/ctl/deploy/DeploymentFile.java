@@ -199,8 +199,8 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
             Path jar = file.resolveSibling(path.replace('\\', '/'));
             Artifact bundle = Artifact.of(jar);
             if (!expected.isEmpty() && !expected.equalsIgnoreCase(bundle.sha256())) {
-                throw new DeployException(
-                        jar + " has changed: its SHA-256 is " + bundle.sha256() + ", not " + expected + "; use the original jar, or update its 'sha256' if the change is intended");
+                throw new DeployException(jar + " has changed: its SHA-256 is " + bundle.sha256() + ", not " + expected
+                        + "; use the original jar, or update its 'sha256' if the change is intended");
             }
             jars.put(bundle.sha256(), jar);
             return bundle;

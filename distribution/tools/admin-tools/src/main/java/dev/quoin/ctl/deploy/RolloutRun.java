@@ -62,7 +62,8 @@ final class RolloutRun {
         ClusterReport report = client.status(true);
         NextDeployment next = new NextDeployment(report, key);
         if (!file.cluster().isEmpty() && !file.cluster().equals(report.cluster())) {
-            throw new DeployException("the file is for the cluster " + file.cluster() + ", but the endpoints belong to " + report.cluster() + "; correct --endpoints, or the file's field 'cluster'");
+            throw new DeployException("the file is for the cluster " + file.cluster() + ", but the endpoints belong to "
+                    + report.cluster() + "; correct --endpoints, or the file's field 'cluster'");
         }
         Deployment current = report.signed().read();
         Content inForce = current.goal(report.outcome());

@@ -133,7 +133,8 @@ final class RestoreCommand extends OfflineCommand {
     private void bumpRevision(EditedDatabase database) throws IOException, CommandException {
         long latest = Schema.latestRevision(database);
         if (bump > Schema.REVISION_MAX - latest) {
-            throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX + "; give a smaller number");
+            throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX
+                    + "; give a smaller number");
         }
         byte[] revision = Schema.revisionKey(latest + bump);
         database.put(Bucket.KEY, revision, new byte[0]);

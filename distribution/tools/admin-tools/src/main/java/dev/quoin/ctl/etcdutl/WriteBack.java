@@ -101,7 +101,9 @@ final class WriteBack {
             throws IOException, CommandException {
         ClusterVersion version = version(state, start, content);
         if (target != null && target.compareTo(version) < 0) {
-            throw new CommandException("the cluster version is " + version + ", which etcd " + target + " does not support; nothing was changed. Give --target-version=" + version + ", and use an etcd of that version");
+            throw new CommandException("the cluster version is " + version + ", which etcd " + target
+                    + " does not support; nothing was changed. Give --target-version=" + version
+                    + ", and use an etcd of that version");
         }
         if ((target == null ? version : target).compareTo(WITHOUT_V2) >= 0
                 && HighestVersion.hasV2Entry(content.entries())) {

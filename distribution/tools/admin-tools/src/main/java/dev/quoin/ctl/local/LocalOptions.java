@@ -33,7 +33,9 @@ record LocalOptions(int members, Path data, int clientPort, int peerPort, Path s
         }
         for (int first : new int[] {clientPort, peerPort}) {
             if (first < 1 || first + members * PORT_STEP > PORT_MAX) {
-                throw new CommandException("port " + first + " puts the members' ports out of range; choose --client-port and --peer-port from 1 to " + (PORT_MAX - members * PORT_STEP));
+                throw new CommandException("port " + first
+                        + " puts the members' ports out of range; choose --client-port and --peer-port from 1 to "
+                        + (PORT_MAX - members * PORT_STEP));
             }
         }
         if ((clientPort - peerPort) % PORT_STEP == 0) {

@@ -108,7 +108,8 @@ final class MemberSocket {
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(here, Files::isDirectory)) {
             directories.forEach(directory -> found.add(directory.resolve(NAME)));
         } catch (IOException e) {
-            throw new CommandException("cannot list " + here.toAbsolutePath() + ": " + FailureText.of(e, here) + SAY_WHICH, e);
+            throw new CommandException(
+                    "cannot list " + here.toAbsolutePath() + ": " + FailureText.of(e, here) + SAY_WHICH, e);
         }
         found.removeIf(file -> !Files.exists(file, LinkOption.NOFOLLOW_LINKS));
         return found;

@@ -44,10 +44,12 @@ final class Download {
             bytes = write(from, target);
             target.sync();
         } catch (StatusRuntimeException e) {
-            throw new CommandException("the download from " + from.url() + " failed: " + Refusal.text(e) + "; try again, or choose another member with --from");
+            throw new CommandException("the download from " + from.url() + " failed: " + Refusal.text(e)
+                    + "; try again, or choose another member with --from");
         }
         if (!matchesChecksum(file)) {
-            throw new CommandException("the database from " + from.url() + " does not match its checksum; try again, or choose another member with --from");
+            throw new CommandException("the database from " + from.url()
+                    + " does not match its checksum; try again, or choose another member with --from");
         }
         progress.accept(String.format("fetched %.1f MiB; checksum verified", bytes / MIB));
         long index = check(file);

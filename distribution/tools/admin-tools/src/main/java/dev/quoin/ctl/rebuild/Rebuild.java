@@ -41,7 +41,9 @@ final class Rebuild {
         Optional<Metadata> identity = directory.identity();
         try (RunningCluster cluster = new RunningCluster(options, progress)) {
             if (identity.isPresent() && identity.get().getClusterID() != cluster.id()) {
-                throw new CommandException("--endpoints belong to cluster " + Long.toHexString(cluster.id()) + ", but the directory belongs to cluster " + Long.toHexString(identity.get().getClusterID()) + "; check --endpoints and --data-dir");
+                throw new CommandException("--endpoints belong to cluster " + Long.toHexString(cluster.id())
+                        + ", but the directory belongs to cluster "
+                        + Long.toHexString(identity.get().getClusterID()) + "; check --endpoints and --data-dir");
             }
             Optional<Member> self = identity.flatMap(own -> cluster.member(own.getNodeID()));
             if (self.isEmpty()) {
@@ -67,8 +69,9 @@ final class Rebuild {
             try {
                 needed = directory.newestSnapshot();
             } catch (WalException e) {
-                throw new CommandException(
-                        "cannot read the WAL: " + e.getMessage() + "; start the member so that it can repair it, or move the *.wal files out of " + directory.wal() + " and pass --member " + self.getName() + " to replace the member");
+                throw new CommandException("cannot read the WAL: " + e.getMessage()
+                        + "; start the member so that it can repair it, or move the *.wal files out of "
+                        + directory.wal() + " and pass --member " + self.getName() + " to replace the member");
             }
             progress.accept("downloading the database of " + source.member().getName() + " from "
                     + source.access().url());
@@ -104,6 +107,7 @@ final class Rebuild {
                 .filter(source -> source.member().getClientURLsList().contains(options.from()))
                 .findFirst()
                 .orElseThrow(() -> new CommandException(
-                        "--from " + options.from() + " is not the client URL of another reachable voting member;" + " give a URL exactly as 'etcdctl member list' prints it"));
+                        "--from " + options.from() + " is not the client URL of another reachable voting member;"
+                                + " give a URL exactly as 'etcdctl member list' prints it"));
     }
 }

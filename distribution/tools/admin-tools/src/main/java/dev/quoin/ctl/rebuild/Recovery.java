@@ -48,7 +48,10 @@ final class Recovery {
                         + other.member().getName() + ".";
             }
             if (own != null && right != null && own.compacted() == right.compacted()) {
-                throw new CommandException("member " + self.getName() + " still differs from " + other.member().getName() + " at revision " + revision + "; compare the members with 'etcdctl endpoint hashkv --cluster', and choose the" + " source with --from");
+                throw new CommandException("member " + self.getName() + " still differs from "
+                        + other.member().getName() + " at revision " + revision
+                        + "; compare the members with 'etcdctl endpoint hashkv --cluster', and choose the"
+                        + " source with --from");
             }
             if (own != null && right != null) {
                 revision = Math.max(revision, Math.max(own.compacted(), right.compacted()) + 1);

@@ -50,7 +50,8 @@ final class Replacement {
         Source through = cluster.sources(lost.getID()).stream()
                 .filter(source -> source.status().getLeader() != 0)
                 .findFirst()
-                .orElseThrow(() -> new CommandException("no other voting member is reachable and has a leader;" + " start a majority of the members, and try again"));
+                .orElseThrow(() -> new CommandException("no other voting member is reachable and has a leader;"
+                        + " start a majority of the members, and try again"));
         long deadline = System.nanoTime() + options.timeout().toNanos();
         progress.accept(
                 "removing member " + lost.getName() + " (" + Long.toHexString(lost.getID()) + ") from the cluster");

@@ -29,7 +29,8 @@ final class SourceChoice {
     /** Compares the histories of the members that answer, and chooses one. */
     Source among(List<Source> sources) throws CommandException {
         if (sources.isEmpty()) {
-            throw new CommandException("no other voting member is reachable to copy the data from;" + " start the other members, and check that this machine reaches their client URLs");
+            throw new CommandException("no other voting member is reachable to copy the data from;"
+                    + " start the other members, and check that this machine reaches their client URLs");
         }
         long revision = sources.stream()
                 .mapToLong(source -> source.status().getHeader().getRevision())

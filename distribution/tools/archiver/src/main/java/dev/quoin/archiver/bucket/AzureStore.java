@@ -103,7 +103,8 @@ public final class AzureStore implements ObjectApi {
             return new Bucket(new AzureStore(service, container, connection), connection);
         } catch (RuntimeException e) {
             // The SDK's message may quote the key.
-            throw new RefusedException("the variables AZURE_STORAGE_* are not valid;" + " check the connection string, or the account's name and key");
+            throw new RefusedException("the variables AZURE_STORAGE_* are not valid;"
+                    + " check the connection string, or the account's name and key");
         }
     }
 

@@ -1,11 +1,9 @@
 package dev.quoin.archiver.follow;
 
-import com.google.common.base.Strings;
 import dev.quoin.api.env.Clock;
 import dev.quoin.gocompat.os.FailureText;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -85,7 +85,8 @@ public final class Restorer {
                     .map(reason -> foreign.isEmpty()
                             ? reason
                             : reason + "; if its " + Manifest.NAME + " came from another archive, delete that")
-                    .orElse("there is no archive: no " + Manifest.NAME + " and no base snapshot; check the archive's path"));
+                    .orElse("there is no archive: no " + Manifest.NAME
+                            + " and no base snapshot; check the archive's path"));
         }
         return catalog;
     }

@@ -34,7 +34,8 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
         DiskFile lock = DISK.exists(file) ? DISK.open(file) : DISK.create(file);
         if (!lock.tryLock()) {
             lock.close();
-            throw new IOException("another archiver is writing to " + directory + "; stop it first, or use another directory");
+            throw new IOException(
+                    "another archiver is writing to " + directory + "; stop it first, or use another directory");
         }
         for (String name : list(".archive-")) {
             if (name.endsWith(PART)) {
@@ -50,7 +51,8 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
             return Files.createTempFile(directory, ".archive-", PART);
         } catch (NoSuchFileException e) {
             // The lock went with it.
-            throw new RefusedException(directory + " no longer exists; restore or mount the directory, and start the archiver again");
+            throw new RefusedException(
+                    directory + " no longer exists; restore or mount the directory, and start the archiver again");
         } catch (FileSystemException e) {
             throw new IOException(
                     "cannot write to " + directory + ": "

@@ -57,6 +57,7 @@ class BucketUrlTest {
                 .hasMessageContaining("AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY");
         assertThatThrownBy(() -> AzureStore.ambient(
                         "backups", "", Map.of("AZURE_STORAGE_CONNECTION_STRING", "hunter2"), BucketConnection.DEFAULT))
-                .hasMessage("the variables AZURE_STORAGE_* are not valid;" + " check the connection string, or the account's name and key");
+                .hasMessage("the variables AZURE_STORAGE_* are not valid;"
+                        + " check the connection string, or the account's name and key");
     }
 }

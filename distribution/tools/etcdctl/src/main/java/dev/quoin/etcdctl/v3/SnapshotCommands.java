@@ -141,7 +141,10 @@ final class SnapshotCommands {
         }
         if (out.position() % PAGE_BYTES != DIGEST_BYTES
                 || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
-            throw Exit.error(Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong;" + " nothing was saved. Try again, or give another member in --endpoints");
+            throw Exit.error(
+                    Exit.INTERRUPTED,
+                    "the snapshot's sha256 checksum is missing or wrong;"
+                            + " nothing was saved. Try again, or give another member in --endpoints");
         }
         return version;
     }

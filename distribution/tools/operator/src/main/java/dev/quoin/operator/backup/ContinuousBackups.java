@@ -80,7 +80,8 @@ final class ContinuousBackups {
             throws IOException, InvalidSpecException {
         stop(backup);
         if (runs.size() >= RUNS_MAX) {
-            throw new IOException("this operator already runs " + RUNS_MAX + " continuous backups, which is its limit;" + " delete one of those EtcdBackups, or use a periodic backup");
+            throw new IOException("this operator already runs " + RUNS_MAX + " continuous backups, which is its limit;"
+                    + " delete one of those EtcdBackups, or use a periodic backup");
         }
         paths.check(backup, spec);
         Destination destination = new Destination() {

@@ -48,7 +48,8 @@ final class PathOwners {
         if (owner.isPresent()) {
             throw new InvalidSpecException(
                     spec.location().type().field() + ".path",
-                    "is also used by the periodic EtcdBackup " + Cache.metaNamespaceKeyFunc(owner.get()) + "; choose another path");
+                    "is also used by the periodic EtcdBackup " + Cache.metaNamespaceKeyFunc(owner.get())
+                            + "; choose another path");
         }
     }
 

@@ -104,6 +104,8 @@ final class SnapshotSource {
     private static String describe(RuntimeException failure) {
         Status status = Status.fromThrowable(failure);
         Throwable cause = status.getCause();
-        return status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription()) + (cause == null ? "" : ": " + FailureText.of(cause));
+        return status.getCode()
+                + (status.getDescription() == null ? "" : " " + status.getDescription())
+                + (cause == null ? "" : ": " + FailureText.of(cause));
     }
 }

@@ -144,7 +144,9 @@ final class ClusterController {
         String tls = status.previous().tls();
         if (tls != null && !tls.equals(spec.tls().mode())) {
             throw new InvalidSpecException(
-                    "spec.TLS", "cannot be turned on or off in a running cluster, whose TLS is \"" + tls + "\"; apply the previous value");
+                    "spec.TLS",
+                    "cannot be turned on or off in a running cluster, whose TLS is \"" + tls
+                            + "\"; apply the previous value");
         }
         List<Pod> labeled = objects.labeled(Pod.class);
         Map<String, Pod> pods = objects.owned(labeled);

@@ -179,7 +179,9 @@ record Observation(
         }
         int from = running.getAsInt();
         if (target.getAsInt() < from) {
-            throw new InvalidSpecException(spec.levelField(), "cannot downgrade from 3." + from + " to " + level + "; apply the previous value");
+            throw new InvalidSpecException(
+                    spec.levelField(),
+                    "cannot downgrade from 3." + from + " to " + level + "; apply the previous value");
         }
         if (target.getAsInt() > from + 1) {
             throw new InvalidSpecException(

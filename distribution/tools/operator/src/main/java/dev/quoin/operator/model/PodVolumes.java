@@ -35,7 +35,8 @@ final class PodVolumes {
             String name = volume.path("name").asText("");
             if (name.isEmpty() || RESERVED_NAMES.contains(name) || !names.add(name)) {
                 throw new InvalidSpecException(
-                        field + ".name", name.isEmpty() ? "is required" : name + " is already in use; choose another name");
+                        field + ".name",
+                        name.isEmpty() ? "is required" : name + " is already in use; choose another name");
             }
             for (var property : volume.properties()) {
                 String type = property.getKey();

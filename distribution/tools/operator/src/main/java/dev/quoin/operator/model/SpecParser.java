@@ -171,7 +171,8 @@ final class SpecParser {
                     path.append(part.getFieldName() == null ? "[" + part.getIndex() + "]" : "." + part.getFieldName());
                 }
             }
-            throw new InvalidSpecException(path.toString(), "has a value of the wrong type; see kubectl explain etcdcluster.spec");
+            throw new InvalidSpecException(
+                    path.toString(), "has a value of the wrong type; see kubectl explain etcdcluster.spec");
         }
     }
 
@@ -226,7 +227,10 @@ final class SpecParser {
         Map<String, String> labels = Objects.requireNonNullElse(pod.labels(), Map.of());
         for (String label : labels.keySet()) {
             if (label.equals("app") || label.startsWith("etcd_")) {
-                throw new InvalidSpecException("spec.pod.labels", "the label " + label + " is reserved for the operator; use a name that is not app and does not start with etcd_");
+                throw new InvalidSpecException(
+                        "spec.pod.labels",
+                        "the label " + label
+                                + " is reserved for the operator; use a name that is not app and does not start with etcd_");
             }
         }
         List<EnvVar> variables = Objects.requireNonNullElse(pod.etcdEnv(), List.of());
@@ -237,7 +241,8 @@ final class SpecParser {
                 throw new InvalidSpecException(field, "is required");
             }
             if (RESERVED_VARIABLES.contains(name)) {
-                throw new InvalidSpecException(field, name + " conflicts with the flags that the operator sets; remove it");
+                throw new InvalidSpecException(
+                        field, name + " conflicts with the flags that the operator sets; remove it");
             }
         }
         if (pod.dnsTimeoutInSecond() != null) {

@@ -112,7 +112,8 @@ public final class RestoreMember {
         HttpsURLConnection connection = connect(ticket);
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException("the operator answered HTTP " + connection.getResponseCode() + "; see the status of the EtcdRestore");
+                throw new IOException("the operator answered HTTP " + connection.getResponseCode()
+                        + "; see the status of the EtcdRestore");
             }
             Transfer transfer = new Transfer(Duration.ofDays(1), log::println);
             transfer.begin("downloading the backup");

@@ -138,7 +138,9 @@ final class RestoreRun {
         long revision = Math.max(snapshot.revision(), target.restoredRevision()) + spec.revisionBump();
         try {
             if (revision > REVISION_MAX) {
-                throw new InvalidSpecException("spec.revisionBump", "would raise the revision above " + REVISION_MAX + "; give a smaller number");
+                throw new InvalidSpecException(
+                        "spec.revisionBump",
+                        "would raise the revision above " + REVISION_MAX + "; give a smaller number");
             }
             refuseNewerFormat(snapshot.storageVersion(), clusterSpec.members().level(), clusterSpec.levelField());
             services.server().offer(id, snapshot);

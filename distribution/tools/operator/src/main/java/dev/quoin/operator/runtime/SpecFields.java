@@ -37,7 +37,8 @@ public record SpecFields(JsonNode json, String path) {
     /** The name of a Kubernetes object, or empty. */
     public String name(String field) throws InvalidSpecException {
         if (!NAME.matcher(text(field)).matches()) {
-            throw invalid(field, "is not a valid object name; use at most 253 lower-case letters, digits, hyphens and dots");
+            throw invalid(
+                    field, "is not a valid object name; use at most 253 lower-case letters, digits, hyphens and dots");
         }
         return text(field);
     }

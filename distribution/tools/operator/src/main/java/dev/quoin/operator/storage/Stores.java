@@ -33,7 +33,8 @@ public final class Stores {
         Location.Type type = location.type();
         if (type == Location.Type.VOLUME) {
             if (!Files.isDirectory(volume)) {
-                throw new IOException(type.field() + ": the operator has no volume at " + volume + "; mount one there in the operator's pod, or set -backup-dir");
+                throw new IOException(type.field() + ": the operator has no volume at " + volume
+                        + "; mount one there in the operator's pod, or set -backup-dir");
             }
             return new VolumeStore(volume.resolve(namespace));
         }
