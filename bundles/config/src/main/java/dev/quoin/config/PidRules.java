@@ -35,7 +35,7 @@ final class PidRules {
             if (matches(pattern, name) || matches(pattern, name.replaceFirst("\\|[^~]*", ""))) {
                 throw new InvalidConfigurationException(
                         "the cluster may not set this PID, because it matches " + pattern
-                                + " in the setting denied-pids; delete the key, or change denied-pids in this framework");
+                                + " in the setting denied-pids; delete the key, or change that setting");
             }
         }
     }

@@ -111,7 +111,7 @@ final class Rendezvous {
             } catch (URISyntaxException e) {
                 throw new DiscoveryException(
                         "discovery: invalid URL in the registration \"" + member
-                                + "\"; correct that member's --initial-advertise-peer-urls, and use a new discovery token",
+                                + "\"; correct its --initial-advertise-peer-urls, and use a new discovery token",
                         e);
             }
             names.add(member.substring(0, equals));

@@ -50,7 +50,7 @@ public final class FailureText {
         return text.startsWith(prefix) ? text.substring(prefix.length()) : text;
     }
 
-    /** Whether a stack trace would add nothing for a user: the exceptions are checked, and the text tells all causes. */
+    /** Whether a stack trace adds nothing for a user: the exceptions are checked, and the text tells all causes. */
     public static boolean isComplete(Throwable failure) {
         String text = of(failure);
         Throwable cause = failure;

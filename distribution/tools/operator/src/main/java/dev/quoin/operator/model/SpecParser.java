@@ -230,7 +230,7 @@ final class SpecParser {
                 throw new InvalidSpecException(
                         "spec.pod.labels",
                         "the label " + label
-                                + " is reserved for the operator; use a name that is not app and does not start with etcd_");
+                                + " is reserved for the operator; use a name other than app and etcd_*");
             }
         }
         List<EnvVar> variables = Objects.requireNonNullElse(pod.etcdEnv(), List.of());
