@@ -33,9 +33,8 @@ final class PidRules {
         String name = pid.toLowerCase(Locale.ROOT);
         for (String pattern : denied) {
             if (matches(pattern, name) || matches(pattern, name.replaceFirst("\\|[^~]*", ""))) {
-                throw new InvalidConfigurationException(
-                        "the cluster may not set this PID, because it matches " + pattern
-                                + " in the setting denied-pids; delete the key, or change that setting");
+                throw new InvalidConfigurationException("the cluster may not set this PID, because it matches "
+                        + pattern + " in the setting denied-pids; delete the key, or change that setting");
             }
         }
     }

@@ -229,8 +229,7 @@ final class SpecParser {
             if (label.equals("app") || label.startsWith("etcd_")) {
                 throw new InvalidSpecException(
                         "spec.pod.labels",
-                        "the label " + label
-                                + " is reserved for the operator; use a name other than app and etcd_*");
+                        "the label " + label + " is reserved for the operator; use a name other than app and etcd_*");
             }
         }
         List<EnvVar> variables = Objects.requireNonNullElse(pod.etcdEnv(), List.of());

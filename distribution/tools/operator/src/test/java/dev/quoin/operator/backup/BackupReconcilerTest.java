@@ -271,7 +271,7 @@ final class BackupReconcilerTest {
         API.apply("EtcdBackup", "older", "spec: {s3: {awsSecret: store}}");
         reconcile("writer");
         reconcile("older");
-        assertThat(status("older").path("Reason").asText()).endsWith("team/writer");
+        assertThat(status("older").path("Reason").asText()).endsWith("team/writer; choose another path");
     }
 
     @Test
