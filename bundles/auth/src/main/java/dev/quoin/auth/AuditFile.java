@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonObject;
 import dev.quoin.api.auth.AuditLog;
 import dev.quoin.api.env.Clock;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.FileModes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,10 +60,7 @@ class AuditFile implements AuditLog, AutoCloseable {
         try {
             log.append(ByteBuffer.allocate(0));
         } catch (IOException e) {
-            throw new IOException(
-                    "--auth-audit-log: cannot write " + file + " ("
-                            + e.getClass().getSimpleName() + ")",
-                    e);
+            throw new IOException("--auth-audit-log: cannot write " + file + ": " + FailureText.of(e, file), e);
         }
         log.writer.setDaemon(true);
         log.writer.start();

@@ -1,10 +1,10 @@
 package dev.quoin.operator.storage;
 
+import dev.quoin.gocompat.os.FailureText;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -75,10 +75,9 @@ public final class Transfer {
         };
     }
 
-    /** A failure as one line for a status. A file system's messages are often only a path, so they get their type. */
+    /** A failure as one line for a status. */
     public static String describe(Exception failure) {
-        boolean bare = failure.getMessage() == null || failure instanceof FileSystemException;
-        String text = (bare ? failure.toString() : String.valueOf(failure.getMessage())).replaceAll("\\s+", " ");
+        String text = FailureText.of(failure).replaceAll("\\s+", " ");
         return text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
     }
 }
