@@ -175,12 +175,12 @@ public final class ComponentStates {
 
     /** One line of a stack trace: the innermost exception and its message. */
     static String rootCause(String trace) {
-        String line = Secrets.mask(trace)
-                .lines()
+        String masked = Secrets.mask(trace);
+        String line = masked.lines()
                 .filter(candidate -> candidate.startsWith(CAUSED_BY))
                 .reduce((outer, inner) -> inner)
                 .map(innermost -> innermost.substring(CAUSED_BY.length()))
-                .or(() -> trace.lines().findFirst())
+                .or(() -> masked.lines().findFirst())
                 .orElse("unknown cause");
         return line.length() > CAUSE_CHARS_MAX ? line.substring(0, CAUSE_CHARS_MAX) + "..." : line;
     }
