@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -324,6 +325,9 @@ final class EndpointTlsTest {
             Files.copy(made.resolve("cert.pem"), directory.resolve("ca.pem"), StandardCopyOption.REPLACE_EXISTING);
             assertThat(check(endpoint, "")).isEqualTo(ServingStatus.SERVING);
         }
+        // The data directory gets the same mode if the endpoint is the first to need it.
+        assertThat(Files.getPosixFilePermissions(directory.resolve("fixtures")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test

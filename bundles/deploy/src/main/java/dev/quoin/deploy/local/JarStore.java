@@ -3,6 +3,7 @@ package dev.quoin.deploy.local;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sha256;
+import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,7 +56,7 @@ public final class JarStore {
             return;
         }
         try {
-            Files.createDirectories(directory);
+            Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
             long needed = 2 * jar.size() + SPARE_BYTES;
             if (!Files.exists(partial(jar)) && Files.getFileStore(directory).getUsableSpace() < needed) {
                 throw new DeployException(
@@ -96,7 +97,7 @@ public final class JarStore {
         Artifact jar = Artifact.of(file);
         try {
             if (!has(jar.sha256())) {
-                Files.createDirectories(directory);
+                Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
                 Files.copy(file, partial(jar), StandardCopyOption.REPLACE_EXISTING);
                 commit(jar);
             }

@@ -7,6 +7,7 @@ import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.rollout.LocalState;
 import dev.quoin.deploy.rollout.StateStore;
 import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.gocompat.os.FileOperations;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -45,7 +46,7 @@ public final class StateFile implements StateStore {
     @Override
     public void save(LocalState next) throws IOException {
         services.requireRunning();
-        Files.createDirectories(directory);
+        Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
         AtomicFile.write(
                 file,
                 directory.resolve("state.json.part"),

@@ -10,6 +10,7 @@ import dev.quoin.deploy.format.Trial;
 import dev.quoin.deploy.rollout.LocalState;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,5 +70,13 @@ final class StateFileTest {
         assertThat(read.intent().turn().process()).isEmpty();
         assertThat(read.signed().read().trial()).isEqualTo(Trial.DEFAULT);
         assertThat(read.signed().read().earlier()).isEmpty();
+    }
+
+    @Test
+    void onlyTheOwnerCanEnterItsDirectory() throws Exception {
+        Path created = directory.resolve("quoin.deploy");
+        new StateFile(created, services).save(ACCEPTED);
+
+        assertThat(Files.getPosixFilePermissions(created)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ public final class AutoTls {
             return TlsFiles.of(certificate, key);
         }
         try {
-            Files.createDirectories(directory);
+            Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
             SelfSigned.ecdsa(hosts, years, now).write(certificate, key);
             LOG.atInfo()
                     .addKeyValue("path", certificate)
