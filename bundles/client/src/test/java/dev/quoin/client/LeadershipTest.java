@@ -2,6 +2,14 @@ package dev.quoin.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -128,5 +136,40 @@ final class LeadershipTest extends EtcdFixture {
         assertThat(owner.lease().isAlive()).isTrue();
         stopped.complete(null);
         expect("a gained");
+    }
+
+    @Test
+    void leadsOnlyWhileMoreThanAQuarterOfItsTtlIsLeft() throws Exception {
+        Duration ttl = Duration.ofHours(100);
+        Leadership late =
+                candidate(withLeasesOf(Duration.ofHours(24)), "late").ttl(ttl).start();
+        Await.until("the outcome", () -> !failures.isEmpty() || !calls.isEmpty());
+        assertThat(calls).isEmpty();
+        assertThat(failures.take().getDescription()).contains("the leader's lease");
+        late.close();
+        candidate(withLeasesOf(Duration.ofHours(26)), "early").ttl(ttl).start();
+        expect("early gained");
+    }
+
+    /** Returns a view whose new leases have only this time left, whatever TTL was asked for. */
+    private Client withLeasesOf(Duration left) {
+        return client.intercept(new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    @SuppressWarnings("unchecked") // The request keeps its class.
+                    public void sendMessage(Q request) {
+                        super.sendMessage(
+                                request instanceof LeaseGrantRequest grant
+                                        ? (Q) grant.toBuilder()
+                                                .setTTL(left.toSeconds())
+                                                .build()
+                                        : request);
+                    }
+                };
+            }
+        });
     }
 }

@@ -49,10 +49,11 @@ final class LeaseTest {
         requireCountedFromBefore(arrived, lease);
     }
 
-    @Test
-    void aRenewalThatFailedIsRepeated() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"UNAVAILABLE", "UNAUTHENTICATED"})
+    void aRenewalThatFailedIsRepeated(Status.Code code) throws Exception {
         Lease lease = client.keepAlive(ID, response -> {});
-        member.next(LeaseGrpc.getLeaseKeepAliveMethod()).end(Status.UNAVAILABLE);
+        member.next(LeaseGrpc.getLeaseKeepAliveMethod()).end(code.toStatus());
         assertThat(lease.isAlive()).isTrue();
         member.next(LeaseGrpc.getLeaseKeepAliveMethod()).answer(renewed(TTL));
         Await.until("the renewal", () -> lease.remaining().compareTo(TTL.dividedBy(2)) > 0);

@@ -4,19 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CallRelay;
 import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 
@@ -158,5 +163,64 @@ final class MutexTest extends EtcdFixture {
     void refusesAnEmptyNameAndATinyTtl() {
         assertThatThrownBy(() -> client.mutex("")).hasMessageContaining("must not be empty");
         assertThatThrownBy(() -> client.mutex("m", Duration.ofMillis(10))).hasMessageContaining("one second");
+    }
+
+    @Test
+    void waitersGetTheLockInTheOrderOfTheirArrival() throws Exception {
+        Mutex mutex = client.mutex("m", LONG);
+        Ownership owner = mutex.lock();
+        List<CompletableFuture<Ownership>> waiters = new ArrayList<>();
+        for (int keys = 2; keys <= 5; keys++) {
+            waiters.add(mutex.lockAsync());
+            awaitKeys("m/", keys);
+        }
+        while (!waiters.isEmpty()) {
+            assertThat(waiters).noneMatch(CompletableFuture::isDone);
+            owner.close();
+            owner = waiters.remove(0).join();
+        }
+    }
+
+    @Test
+    void aFormerHoldersPutWritesNothing() throws Exception {
+        Ownership former = client.mutex("m", LONG).lock();
+        direct.delete(former.key().toStringUtf8()).join();
+        assertThat(former.put("report", "late").join()).isFalse();
+        assertThat(stored("report")).isEmpty();
+    }
+
+    @Test
+    void aReleaseAndAWithdrawalDuringAnOutageAreMadeAfterIt() throws Exception {
+        AtomicBoolean away = new AtomicBoolean();
+        Mutex mutex = client.intercept(new CallRelay(call -> away.get() && held.add(call)))
+                .mutex("m", LONG);
+        Ownership owner = mutex.lock();
+        CompletableFuture<Ownership> waiter = mutex.lockAsync();
+        awaitKeys("m/", 2);
+        away.set(true);
+        waiter.cancel(false);
+        CompletableFuture<Boolean> release = owner.release();
+        Await.until("the failure of the release", () -> {
+            held.forEach(call -> call.fail(Status.UNAVAILABLE));
+            return release.isCompletedExceptionally();
+        });
+        assertThat(stored("m/")).hasSize(2);
+        away.set(false);
+        Await.until("the deletion of both keys", () -> {
+            held.forEach(call -> call.fail(Status.UNAVAILABLE));
+            return stored("m/").isEmpty();
+        });
+    }
+
+    @Test
+    void aWaiterAsksForTenSecondsThroughAnOutageButGetsARefusal() throws Exception {
+        CompletableFuture<Ownership> waiter =
+                client.intercept(new CallRelay(held::add)).mutex("m").lockAsync();
+        for (Status answer : List.of(Status.UNAVAILABLE, Status.PERMISSION_DENIED)) {
+            var grant = held.take();
+            assertThat(((LeaseGrantRequest) grant.message()).getTTL()).isEqualTo(10);
+            grant.fail(answer);
+        }
+        assertThat(ScriptedMember.failure(waiter)).isEqualTo(Status.Code.PERMISSION_DENIED);
     }
 }

@@ -3,7 +3,9 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -143,5 +145,38 @@ final class PrefixCacheTest extends EtcdFixture {
         secondPage.pass();
         cache.awaitRevision(revision, LONG);
         assertThat(cache.entries()).isEqualTo(stored("c/"));
+    }
+
+    /** Before 3.5.16, etcd accepts a watch from that revision, and leaves the deletion out. */
+    @Test
+    void findsADeletionWhoseOwnRevisionWasCompactedBeforeItsWatchBegan() throws Exception {
+        put("c/a", "1");
+        PrefixCache cache = holdingFirst(RangeRequest.class::isInstance)
+                .cache("c/")
+                .onFailure(failures::add)
+                .start();
+        var listing = held.take();
+        listing.send().join();
+        long deletion = direct.delete("c/a").join().getHeader().getRevision();
+        direct.call(
+                        KVGrpc.getCompactMethod(),
+                        CompactionRequest.newBuilder()
+                                .setRevision(deletion)
+                                .setPhysical(true)
+                                .build())
+                .join();
+        listing.reply();
+        cache.awaitRevision(put("c/b", "1"), LONG);
+        assertThat(cache.entries()).isEqualTo(stored("c/"));
+    }
+
+    @Test
+    void takesNothingOfAChangeThatExceedsItsBytes() throws Exception {
+        put("c/a", "small");
+        PrefixCache cache = loaded(cache().maxBytes(100));
+        var before = stored("c/");
+        assertThat(ScriptedMember.failure(cache.reached(put("c/a", "x".repeat(100)))))
+                .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(cache.entries()).isEqualTo(before);
     }
 }

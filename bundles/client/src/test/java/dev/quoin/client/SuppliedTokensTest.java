@@ -23,6 +23,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -125,6 +126,17 @@ final class SuppliedTokensTest {
                     .hasMessageNotContaining("secret");
             Files.writeString(file, "t1\r\n", UTF_16);
             assertThat(client.put("k", "v")).succeedsWithin(Await.LIMIT);
+        }
+    }
+
+    @Test
+    void aCallWithoutAValidTokenFailsAfterThreeMoreAttemptsThatAreASecondApart() {
+        long begun = System.nanoTime();
+        try (Client client =
+                builder.tokenSupplier(() -> "wrong" + asked.incrementAndGet()).build()) {
+            assertThat(ScriptedMember.failure(client.put("k", "v"))).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(asked).hasValue(4);
+            assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(2_900));
         }
     }
 }

@@ -13,7 +13,11 @@ import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -215,6 +219,49 @@ final class WatchTest {
         assertThat(failure(second.done())).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         stream.send(events(11, "a"));
         awaitReceived(events(11, "a"));
+    }
+
+    /** A proxy keeps its clients' streams open through a restore. */
+    @Test
+    void aWatchWhoseStreamStaysOpenEndsWhenTheRevisionGoesBack() throws Exception {
+        client.store.connection.settings.checkInterval = Duration.ofMillis(10);
+        open(0);
+        for (long revision : List.of(CREATED_AT, CREATED_AT - 1)) {
+            var check = member.next(KVGrpc.getRangeMethod());
+            assertThat(watch.done()).isNotDone();
+            check.answer(RangeResponse.newBuilder().setHeader(at(revision)).build());
+        }
+        assertThat(failure(watch.done())).isEqualTo(Status.Code.ABORTED);
+    }
+
+    @Test
+    void theWatchAfterTheFirst32SharesAStream() throws Exception {
+        List<BlockingQueue<WatchRequest>> laterRequests = new ArrayList<>();
+        for (int i = 0; i < 32; i++) {
+            open(0);
+            laterRequests.add(stream.later);
+        }
+        client.watch(Keys.watchOfPrefix(Keys.of("")).build(), received::add);
+        Await.until(
+                "a second watch on a stream",
+                () -> laterRequests.stream().flatMap(BlockingQueue::stream).anyMatch(WatchRequest::hasCreateRequest));
+    }
+
+    @Test
+    void aListenerThatIsSlightlyBehindPausesWhenAllTogetherAreFarBehind() throws Exception {
+        client.store.connection.settings.backlogBytes = 10_000;
+        CompletableFuture<Void> returns = new CompletableFuture<>();
+        try {
+            for (String key : List.of("k".repeat(200_000), "small")) {
+                client.watch(Keys.watchOfPrefix(Keys.of("")).build(), response -> returns.join());
+                accept();
+                stream.send(events(11, key));
+            }
+            stream.send(events(12, "small"));
+            Await.until("the pause", () -> stream.cancelled);
+        } finally {
+            returns.complete(null);
+        }
     }
 
     /** Opens a watch, and returns a second one whose request has arrived on the same stream. */

@@ -113,6 +113,21 @@ final class CallScopeTest {
         assertThatThrownBy(() -> stub.check(REQUEST)).hasMessage("UNKNOWN: the service failed; see the member's log");
         assertThat(stub.watch(REQUEST).next()).isNotNull();
         assertThat(events).isEmpty();
+        assertThat(scope.counter().problem()).contains("failed on a request", "NoClassDefFoundError");
+    }
+
+    @Test
+    void anHttpHandlerThatThrowsCountsAsAFailure() throws Exception {
+        endpoint.paths.add(
+                (request, responder) -> {
+                    throw new IllegalStateException();
+                },
+                scope,
+                List.of("/broken"),
+                Set.of("client"));
+
+        assertThat(clients.post("/broken", "").get()).startsWith("500");
+        assertThat(scope.counter().problem()).contains("failed on a request", "IllegalStateException");
     }
 
     private static final class StoppedLogins extends AuthGrpc.AuthImplBase {

@@ -70,6 +70,21 @@ class ConfigurationsTest {
                 .containsEntry("advertise-client-urls", new String[] {"http://localhost:2379"});
     }
 
+    @Test
+    void hasTheDefaultsThatTheManualPromises() throws IOException {
+        Launched launched = Launched.with(directory, "--data-dir=d");
+
+        assertThat(launched.configuration(Configurations.ENDPOINT))
+                .containsEntry("listen-client-urls", new String[] {"http://localhost:2379"})
+                .containsEntry("listen-peer-urls", new String[] {"http://localhost:2380"});
+        assertThat(launched.configuration(Configurations.MEMBER))
+                .containsEntry("max-request-bytes", 1536L << 10)
+                .containsEntry("max-txn-ops", 128L)
+                .containsEntry("quota-backend-bytes", 0L)
+                .containsEntry("auto-compaction-retention", "0")
+                .containsEntry("unsafe-no-fsync", false);
+    }
+
     private Map<String, Object> member(String... arguments) throws IOException {
         String[] all = java.util.Arrays.copyOf(arguments, arguments.length + 1);
         all[arguments.length] = "--data-dir=d";

@@ -35,6 +35,10 @@ public final class BadPlugin implements RequestFilter, Authenticator, HttpHandle
         if (properties.get("url") instanceof String url) {
             kind += java.net.URI.create(url).getPath();
         }
+        if (properties.get("pin") instanceof String pin) {
+            // This exception quotes the value and, unlike that for a URL, has no cause.
+            var unused = Integer.parseInt(pin);
+        }
         if (!kind.equals("engine")) {
             Fault.at(kind + " start");
         }

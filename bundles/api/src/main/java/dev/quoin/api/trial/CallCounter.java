@@ -53,7 +53,11 @@ public final class CallCounter {
 
     /** Notes that this thread runs the plugin's code until it calls {@link #leave}. */
     public void enter() {
-        running.put(Thread.currentThread(), System.nanoTime());
+        enterAt(System.nanoTime());
+    }
+
+    void enterAt(long nanos) {
+        running.put(Thread.currentThread(), nanos);
     }
 
     /** Notes that the plugin's code has returned on this thread. */

@@ -55,6 +55,13 @@ final class RolloutPlannerTest {
                 .isEqualTo(new RolloutPlanner.Wait("waiting until the other members are a healthy quorum"));
     }
 
+    @Test
+    void oneOfTwoVotersChangesOnlyWhileTheOtherIsUp() {
+        assertThat(next(serving, List.of(following("b", Phase.PENDING, false)))).isEqualTo(CHANGE);
+        assertThat(next(serving, List.of(silent("b", Contact.DOWN))))
+                .isEqualTo(new RolloutPlanner.Wait(RolloutPlanner.NO_QUORUM));
+    }
+
     private static RolloutPlanner.Action next(Peer self, List<Peer> others) {
         return new RolloutPlanner(self, others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE).next();
     }

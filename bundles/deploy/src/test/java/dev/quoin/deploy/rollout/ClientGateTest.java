@@ -179,6 +179,26 @@ final class ClientGateTest {
         }
     }
 
+    @Test
+    void aMemberForWhichTheDeploymentIsOptionalServesWithoutItAndItsFilter() {
+        member.optional = true;
+        member.lacksSecret = true;
+        member.stop(0);
+        cluster.run(3_000);
+
+        assertThat(member.gate).isEmpty();
+        assertThat(member.required).isEmpty();
+    }
+
+    @Test
+    void aBundleThatDependsOnAChangedOneIsOnTrialToo() {
+        member.dependents = List.of("importer");
+        cluster.publish(SECOND, FIRST);
+        cluster.settle();
+
+        assertThat(member.watched).containsExactly("filter", "importer");
+    }
+
     private static Content filter(int version) {
         Artifact jar = new Artifact("filter", version + ".0.0", Sha256.of("filter" + version), 1, List.of());
         Setting secret = new Setting(Setting.Kind.ENV, List.of("SECRET_" + version));

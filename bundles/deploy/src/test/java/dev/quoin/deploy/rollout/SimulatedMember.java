@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -59,6 +60,15 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     boolean updatesOnlyStopped;
     /** Whether a secret that the configurations need is missing. */
     boolean lacksSecret;
+
+    boolean optional;
+
+    /** The bundles that depend on whatever changes. */
+    List<String> dependents = List.of();
+
+    /** The bundles of the last trial. */
+    List<String> watched = List.of();
+
     /** Whether its requests to the other members' deployment pages get no answer. */
     boolean unanswered;
 
@@ -107,7 +117,12 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
                 starts++;
                 fallback.outstanding(inventory).forEach(change -> inventory = inventory.after(change));
                 process = new Reconciler(
-                        this, this, this, new Documents(this, this, SimulatedCluster.TRUST), () -> cluster.now, false);
+                        this,
+                        this,
+                        this,
+                        new Documents(this, this, SimulatedCluster.TRUST),
+                        () -> cluster.now,
+                        optional);
                 process.start();
             } else {
                 process.tick();
@@ -347,7 +362,9 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
 
     @Override
     public Set<String> withDependents(Set<String> bundles) {
-        return bundles;
+        Set<String> all = new TreeSet<>(bundles);
+        all.addAll(dependents);
+        return all;
     }
 
     @Override
@@ -364,6 +381,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     public long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
             throws DeployException {
         release.run();
+        watched = bundles;
         watching = true;
         try {
             inTrial.happen();

@@ -15,7 +15,7 @@ class QuotaTest {
 
     @Test
     void takesTwoGibibytesForZeroAndNoLimitForLess() {
-        assertThat(new Quota(0, () -> false, () -> 0).maxBytes()).isEqualTo(Quota.DEFAULT_BYTES);
+        assertThat(new Quota(0, () -> false, () -> 0).maxBytes()).isEqualTo(2L << 30);
         assertThat(new Quota(-1, () -> false, () -> Long.MAX_VALUE / 2).admits(PUT))
                 .isTrue();
     }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -23,13 +25,7 @@ class RequestApplierTest {
         PutRequest put =
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         try (KeyValueState state = new KeyValueState(new ManualClock())) {
-            Headers headers = new Headers(3, 1, () -> 2);
-            RequestApplier applier = new RequestApplier(
-                    () -> state.keyValues,
-                    new Alarms(() -> false),
-                    new Quota(QUOTA_BYTES, () -> false, () -> QUOTA_BYTES),
-                    headers,
-                    new TxnApplier(() -> state.keyValues, headers, () -> false));
+            RequestApplier applier = applier(state);
             for (InternalRaftRequest.Builder request : List.of(
                     InternalRaftRequest.newBuilder().setPut(put),
                     InternalRaftRequest.newBuilder()
@@ -47,5 +43,43 @@ class RequestApplierTest {
             }
             assertThat(state.keyValues.revision()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void deletesAllKeysOfALeaseAtOneRevision() throws Exception {
+        PutRequest.Builder leased = PutRequest.newBuilder().setLease(7);
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            for (InternalRaftRequest.Builder request : List.of(
+                    InternalRaftRequest.newBuilder()
+                            .setLeaseGrant(
+                                    LeaseGrantRequest.newBuilder().setID(7).setTTL(60)),
+                    InternalRaftRequest.newBuilder().setPut(leased.setKey(ByteString.copyFromUtf8("a"))),
+                    InternalRaftRequest.newBuilder().setPut(leased.setKey(ByteString.copyFromUtf8("b"))),
+                    InternalRaftRequest.newBuilder()
+                            .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(7)),
+                    // This would take a further revision if a key were left.
+                    InternalRaftRequest.newBuilder()
+                            .setDeleteRange(DeleteRangeRequest.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8("a"))
+                                    .setRangeEnd(ByteString.copyFromUtf8("z"))))) {
+                StoreTxn txn = state.store.begin();
+                assertThat(applier(state).apply(txn, request.build(), true).failure())
+                        .isNull();
+                txn.end();
+                if (request.hasLeaseRevoke() || request.hasDeleteRange()) {
+                    assertThat(state.keyValues.revision()).isEqualTo(4);
+                }
+            }
+        }
+    }
+
+    private static RequestApplier applier(KeyValueState state) {
+        Headers headers = new Headers(3, 1, () -> 2);
+        return new RequestApplier(
+                () -> state.keyValues,
+                new Alarms(() -> false),
+                new Quota(QUOTA_BYTES, () -> false, () -> QUOTA_BYTES),
+                headers,
+                new TxnApplier(() -> state.keyValues, headers, () -> false));
     }
 }

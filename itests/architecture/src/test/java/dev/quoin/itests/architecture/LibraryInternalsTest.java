@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,6 @@ final class LibraryInternalsTest {
     private static final String HEADING = "## Libraries' internals";
     private static final Pattern PRODUCT = Pattern.compile("(bundles/|distribution/(?!examples/)).*(?<!-info)\\.java");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
-    private static final Set<String> TEST_ANNOTATIONS = Set.of("Test", "ParameterizedTest", "Property", "Seeded");
 
     /** This class opens a private method of Quoin's own, which no upgrade of a library can break. */
     private static final String OWN_REFLECTION = "runtime/Installation.java";
@@ -82,19 +80,8 @@ final class LibraryInternalsTest {
 
     @Test
     void everyNamedTestExists() throws IOException {
-        Set<String> missing = new TreeSet<>();
-        ROWS.forEach(row -> missing.addAll(row.tests()));
-        Set<String> classes =
-                missing.stream().map(test -> test.replaceFirst("\\..*", "")).collect(Collectors.toSet());
-        for (SourceFile source :
-                SourceFile.all("test", path -> classes.contains(InternalUses.className(Path.of(path))))) {
-            String name = InternalUses.className(source.path());
-            missing.remove(name);
-            source.functions().stream()
-                    .filter(function -> function.annotations().stream().anyMatch(TEST_ANNOTATIONS::contains))
-                    .forEach(function -> missing.remove(name + "." + function.name()));
-        }
-        assertThat(missing)
+        List<String> named = ROWS.stream().flatMap(row -> row.tests().stream()).toList();
+        assertThat(SourceFile.missingTests(named, test -> true))
                 .as("\"%s\" in CONTRIBUTING.md names tests that do not exist", HEADING)
                 .isEmpty();
     }

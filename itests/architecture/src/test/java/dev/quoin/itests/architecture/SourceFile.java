@@ -1,5 +1,6 @@
 package dev.quoin.itests.architecture;
 
+import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LineMap;
 import com.sun.source.tree.MethodTree;
@@ -14,8 +15,13 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -28,8 +34,14 @@ record SourceFile(Path path, String text, List<Function> functions) {
      *
      * @param lines from its first annotation to its last brace
      * @param annotations their simple names
+     * @param modifiers the text of its annotations and modifiers, and of those of the classes around it
      */
-    record Function(String name, long lines, List<String> annotations) {}
+    record Function(String name, long lines, List<String> annotations, String modifiers) {
+        boolean isTest() {
+            return Stream.of("Test", "ParameterizedTest", "TestFactory", "Property", "Seeded")
+                    .anyMatch(annotations::contains);
+        }
+    }
 
     /** Every source below {@code src/<part>/java} of every module. */
     static List<SourceFile> all(String part) throws IOException {
@@ -40,6 +52,22 @@ record SourceFile(Path path, String text, List<Function> functions) {
     static List<SourceFile> all(String part, Predicate<String> wanted) throws IOException {
         List<Path> paths = paths(part, wanted);
         return paths.isEmpty() ? List.of() : parse(paths);
+    }
+
+    /** Returns those of the names, each a test class or {@code Class.method}, that stand for no accepted test. */
+    static Set<String> missingTests(Collection<String> names, Predicate<Function> accepted) throws IOException {
+        Set<String> missing = new TreeSet<>(names);
+        Set<String> classes =
+                names.stream().map(test -> test.replaceFirst("\\..*", "")).collect(Collectors.toSet());
+        for (SourceFile source : all("test", path -> classes.contains(InternalUses.className(Path.of(path))))) {
+            String name = InternalUses.className(source.path());
+            missing.remove(name);
+            source.functions().stream()
+                    .filter(Function::isTest)
+                    .filter(accepted)
+                    .forEach(function -> missing.remove(name + "." + function.name()));
+        }
+        return missing;
     }
 
     /** Returns the paths of the wanted sources, without parsing them. */
@@ -93,18 +121,24 @@ record SourceFile(Path path, String text, List<Function> functions) {
     private static List<Function> functions(CompilationUnitTree unit, SourcePositions positions) {
         List<Function> functions = new ArrayList<>();
         LineMap lines = unit.getLineMap();
-        new TreeScanner<Void, Void>() {
+        new TreeScanner<Void, String>() {
             @Override
-            public Void visitMethod(MethodTree method, Void none) {
+            public Void visitClass(ClassTree type, String outer) {
+                return super.visitClass(type, outer + type.getModifiers());
+            }
+
+            @Override
+            public Void visitMethod(MethodTree method, String outer) {
                 long first = lines.getLineNumber(positions.getStartPosition(unit, method));
                 long last = lines.getLineNumber(positions.getEndPosition(unit, method));
                 List<String> annotations = method.getModifiers().getAnnotations().stream()
                         .map(annotation -> annotation.getAnnotationType().toString())
                         .toList();
-                functions.add(new Function(method.getName().toString(), last - first + 1, annotations));
-                return super.visitMethod(method, null);
+                functions.add(new Function(
+                        method.getName().toString(), last - first + 1, annotations, outer + method.getModifiers()));
+                return super.visitMethod(method, outer);
             }
-        }.scan(unit, null);
+        }.scan(unit, "");
         return functions;
     }
 }

@@ -7,8 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import io.grpc.Status;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
@@ -83,6 +87,28 @@ final class InProcessChannelTest {
             }
             assertThat(client.range("key")).isEqualTo(Map.of("key", "1"));
             assertThat(first.failures()).isEmpty();
+        }
+    }
+
+    @Test
+    void theChannelHasNoIdentityOfItsOwn() throws Exception {
+        int port = Ports.free();
+        try (QuoinFramework framework = QuoinFramework.started(data, port, "quoin");
+                Client client = new Client(port)) {
+            client.putWhenServed("key", "1");
+            awaitChannel(framework, true);
+            var auth = AuthGrpc.newBlockingStub(client.channel).withDeadlineAfter(Client.PATIENCE);
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName("root")
+                    .setPassword("secret")
+                    .build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser("root")
+                    .setRole("root")
+                    .build());
+            auth.authEnable(AuthEnableRequest.getDefaultInstance());
+
+            assertThatThrownBy(() -> put(framework, "key", "2")).hasStackTraceContaining("user name is empty");
         }
     }
 

@@ -332,6 +332,9 @@ class ExternalLoginsTest {
         RecordedReply<String> refused = use("secret");
         assertThat(refused.code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
         assertThat(refused.failure()).contains(broken.getClass().getName()).doesNotContain("secret");
+        assertThat(authenticators.counters())
+                .filteredOn(counter -> counter.failures() > 0)
+                .hasSize(1);
     }
 
     @Test

@@ -452,6 +452,17 @@ final class BackupReconcilerTest {
                 .hasMessage("the snapshot is larger than 64 GiB");
     }
 
+    @Test
+    void onlyAClusterWideOperatorSeesOtherNamespaces() {
+        create("b", HOURLY);
+
+        // The mock has no such namespace.
+        assertThatThrownBy(() -> new Scope("elsewhere", "operator", false).list(API.client(), EtcdBackup.class))
+                .hasMessageContaining("/namespaces/elsewhere/etcdbackups");
+        assertThat(new Scope("elsewhere", "operator", true).list(API.client(), EtcdBackup.class))
+                .hasSize(1);
+    }
+
     private static void create(String name, String policy) {
         API.apply(
                 "EtcdBackup",

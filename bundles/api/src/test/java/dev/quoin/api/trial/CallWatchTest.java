@@ -1,0 +1,36 @@
+package dev.quoin.api.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class CallWatchTest {
+    private final CallCounter changed = new CallCounter(CallCounter.Kind.ENDPOINT, "changed");
+    private final CallCounter other = new CallCounter(CallCounter.Kind.ENDPOINT, "other");
+
+    private CallWatch watch() {
+        return new CallWatch(() -> List.of(changed, other), List.of("changed"));
+    }
+
+    @Test
+    void onlyANewFailureOfAWatchedBundleFailsTheTrial() {
+        changed.failed("earlier");
+        CallWatch watch = watch();
+        other.failed("unrelated");
+        assertThat(watch.failure()).isEmpty();
+
+        changed.failed("now");
+        assertThat(watch.failure()).endsWith("now");
+    }
+
+    @Test
+    void anEndpointThatBlocksItsThreadForFiveSecondsFailsTheTrial() {
+        changed.enterAt(System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(5_001));
+        assertThat(watch().failure()).contains("restart the member");
+
+        changed.leave();
+        assertThat(watch().failure()).isEmpty();
+    }
+}
