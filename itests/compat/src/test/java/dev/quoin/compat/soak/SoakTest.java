@@ -1,12 +1,16 @@
 package dev.quoin.compat.soak;
 
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Server;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +32,9 @@ final class SoakTest {
 
     private static final int MINUTES_BETWEEN_RESTARTS = 3;
 
+    /** Surefire redirects {@code System.err} to a file, but passes the process's own on. */
+    private static final PrintStream CONSOLE = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
+
     private record Sample(int minute, Server member, Resource resource, double value) {}
 
     private final List<Sample> samples = new ArrayList<>();
@@ -47,7 +54,7 @@ final class SoakTest {
                     measure(minute, measured);
                 }
             }
-            System.out.printf("%s updates, %s visits, failed: %s%n", load.updates, load.visits, load.failures);
+            CONSOLE.printf("%s updates, %s visits, failed: %s%n", load.updates, load.visits, load.failures);
             assertLevel(measured);
             assertThat(load.visits.get()).isGreaterThan(load.updates.get() / 5);
             assertThat(load.failures).as("failed calls").hasSizeLessThan(load.updates.intValue() / 100);
@@ -75,7 +82,7 @@ final class SoakTest {
     }
 
     private void measure(int minute, List<Server> members) throws IOException {
-        StringBuilder line = new StringBuilder("minute " + (minute + 1));
+        StringBuilder line = new StringBuilder("soak: minute " + (minute + 1));
         for (Resource resource : Resource.values()) {
             line.append("; ").append(resource.label).append(':');
             for (Server member : members) {
@@ -84,7 +91,7 @@ final class SoakTest {
                 line.append(' ').append(Math.round(value));
             }
         }
-        System.out.println(line);
+        CONSOLE.println(line);
     }
 
     private void assertLevel(List<Server> members) {
@@ -95,7 +102,7 @@ final class SoakTest {
                 double last = mean(member, resource, 2);
                 String line = "%s of %s, by thirds: %.1f, %.1f, %.1f"
                         .formatted(resource.label, member.name(), mean(member, resource, 0), second, last);
-                System.out.println(line);
+                CONSOLE.println(line);
                 softly.assertThat(last).as(line).isPositive().isLessThanOrEqualTo(second + resource.tolerance);
             }
         }
