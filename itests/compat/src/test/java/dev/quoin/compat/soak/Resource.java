@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /** Something that a member holds, how it is measured, and by how much it may differ between two periods of the same load. */
 enum Resource {
-    /** The log in memory rises and falls by 32 MiB, so the mean of a period depends a little on when it was sampled. */
-    LIVE_HEAP("live heap, MiB", 6),
+    /** The log in memory rises and falls by 32 MiB, so the times of the samples move the mean of a period by up to 8 MiB. */
+    LIVE_HEAP("live heap, MiB", 10),
     /** Netty allocates chunks of up to 4 MiB. */
     DIRECT_MEMORY("direct memory, MiB", 4),
     THREADS("threads", 3),
