@@ -1,6 +1,7 @@
 package dev.quoin.gocompat.os;
 
 import java.io.EOFException;
+import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.CharacterCodingException;
@@ -10,6 +11,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /**
  * Describes an exception for a user. Many of the JDK's exceptions give their reason only by their type: the message is
@@ -70,12 +73,24 @@ public final class FailureText {
             String message = inner.getMessage();
             if (cause == null
                     || message == null
+                    || namesUncheckedCause(inner, cause)
                     || !(message.equals(cause.toString()) || message.equals(cause.getMessage()))) {
                 break;
             }
             inner = cause;
         }
         return inner;
+    }
+
+    /** Whether a wrapper reports a defect, such as a plugin's, whose author needs the exception's type. */
+    private static boolean namesUncheckedCause(Throwable wrapper, Throwable cause) {
+        return cause instanceof RuntimeException
+                && !(cause instanceof UncheckedIOException || isFromFuture(cause) || isFromFuture(wrapper))
+                && cause.toString().equals(wrapper.getMessage());
+    }
+
+    private static boolean isFromFuture(Throwable failure) {
+        return failure instanceof CompletionException || failure instanceof ExecutionException;
     }
 
     private static String reason(Throwable failure) {

@@ -58,6 +58,16 @@ class FailureTextTest {
     }
 
     @Test
+    void keepsTheTypeOfAnUncheckedExceptionThatAWrapperNames() {
+        RuntimeException defect = new IllegalStateException("out of order");
+        assertThat(FailureText.of(new CompletionException(new IOException(defect))))
+                .isEqualTo("java.lang.IllegalStateException: out of order");
+        assertThat(FailureText.of(new CompletionException(defect))).isEqualTo("out of order");
+        assertThat(FailureText.of(new IOException(new UncheckedIOException(missing))))
+                .isEqualTo("f: no such file or directory");
+    }
+
+    @Test
     void doesNotNameAFileTwice() {
         assertThat(FailureText.of(missing, Path.of("f"))).isEqualTo("no such file or directory");
         assertThat(FailureText.of(missing, Path.of("g"))).isEqualTo("f: no such file or directory");
