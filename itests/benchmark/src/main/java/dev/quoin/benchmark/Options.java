@@ -89,7 +89,7 @@ final class Options {
             }
         }
         if (options.groups.isEmpty()) {
-            options.groups.add("--production");
+            options.groups.addAll(List.of("--ordinary", "--production"));
         }
         return options;
     }
@@ -116,8 +116,8 @@ final class Options {
     private static final String HELP = """
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
-            Groups of rows; several may be given:
-              --production      three new members with mutual TLS and the driver on both processors (the default); with kube-apiserver
+            Groups of rows; several may be given, and the default is --ordinary --production:
+              --production      three new members with mutual TLS and the driver on both processors; with kube-apiserver
                                 where KUBE_APISERVER names one
               --member          requests to one member; the v2 rows compare with /usr/bin/etcd
               --large           values of 10 kB and 1 MB, and a list of 100 MB
