@@ -7,7 +7,7 @@
 
   <groupId>dev.quoin</groupId>
   <artifactId>quoin</artifactId>
-  <version>1.2.0-SNAPSHOT</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
   <name>Quoin</name>
   <description>An etcd that can be taken apart</description>
@@ -109,7 +109,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-01T03:19:02Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-02T13:54:17Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <!--
