@@ -45,8 +45,8 @@ final class LogRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
     private static final String HELP =
-            ". Copy the WAL file back from a backup. Otherwise, in a cluster, remove this member"
-                    + " and add it again with an empty --data-dir;"
+            ". Copy the WAL file back from a backup that was made after the file's last write. Otherwise,"
+                    + " in a cluster, remove this member and add it again with an empty --data-dir;"
                     + " with a single member, restore a snapshot into a new --data-dir, which loses the"
                     + " writes since that snapshot";
 
