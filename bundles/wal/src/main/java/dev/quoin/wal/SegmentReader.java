@@ -179,7 +179,7 @@ final class SegmentReader {
     /** A refusal that names the place and what would help. */
     WalException damaged(String what) {
         return new DamagedLogException(path + ": damaged at offset " + offset + ": " + what + ". Restore the file"
-                + " from a backup, or remove this member and add it again");
+                + " from a backup that was made after its last write, or remove this member and add it again");
     }
 
     private boolean hasZeroSector(int from, int length) {

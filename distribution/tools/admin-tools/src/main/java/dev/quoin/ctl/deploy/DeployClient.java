@@ -182,8 +182,10 @@ final class DeployClient implements AutoCloseable {
             case UNIMPLEMENTED ->
                 "no member at " + endpoints + " follows deployments; start the members with --deploy-public-keys";
             case UNAVAILABLE, DEADLINE_EXCEEDED ->
-                "no answer from " + endpoints + ": " + text
-                        + "; check --endpoints and the TLS options, and that the members are running";
+                answered
+                        ? "the request to " + endpoints + " failed: " + text + "; see the members' logs"
+                        : "no answer from " + endpoints + ": " + text
+                                + "; check --endpoints and the TLS options, and that the members are running";
             case PERMISSION_DENIED, UNAUTHENTICATED, INVALID_ARGUMENT -> text + "; give --user with the root role";
             default -> text;
         };
