@@ -107,7 +107,7 @@ abstract class BackupFixture {
     static void awaitPhase(String resource, String phase) {
         eventually(resource + " to be " + phase)
                 .failFast(() -> assertThat(kubectl("get", resource, "-o", "jsonpath={.status}"))
-                        .doesNotContain("\"Failed\""))
+                        .doesNotContain("\"phase\":\"Failed\""))
                 .until(() -> status(resource, "phase").equals(phase));
     }
 
