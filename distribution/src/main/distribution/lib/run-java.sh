@@ -169,14 +169,15 @@ compiler_options() {
     *) if is_small && has_native_tls && ! user_sets -XX:Tier -XX:-TieredCompilation; then compiler=quick; fi ;;
   esac
   choose_compiler "$compiler"
+  # Both compilers need the same value: the JVM ignores an ahead-of-time cache that was recorded with another.
+  default -XX:TypeProfileLevel=0
   if [ "$compiler" = quick ]; then
     default -XX:ReservedCodeCacheSize=128m
     return
   fi
   default -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
     -XX:Tier4BackEdgeThreshold=1200000 -XX:Tier3DelayOn=0 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000 \
-    -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls \
-    -XX:TypeProfileLevel=0
+    -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
   # Without the native provider, only the optimising compiler uses the processor's instructions for AES-GCM.
   early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
   default -XX:CompileCommand=quiet "$early.GHASH::*,0.002" "$early.CounterMode::*,0.002"

@@ -64,6 +64,12 @@ class JvmOptionsIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"quick", "optimising"})
+    void bothCompilersCanLoadTheSameAheadOfTimeCache(String compiler) throws IOException {
+        assertThat(options("etcd", "25", Map.of("QUOIN_COMPILER", compiler))).contains("-XX:TypeProfileLevel=0");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"QUOIN_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
     void noProgramContradictsAnOptionOfTheUser(String variable) throws IOException {
         String given = "-XX:+UseParallelGC -XX:TieredStopAtLevel=3 -XX:+UsePerfData -Dfile.encoding=ASCII";
