@@ -3,7 +3,6 @@ package dev.quoin.kubernetes;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.client.Keys;
@@ -121,9 +120,12 @@ final class RolloutScenarioTest {
     }
 
     @Test
-    void etcdctlDoesNotStartBesideASmallMember() {
+    void etcdctlWarnsBesideASmallMember() {
         create("small", "{size: 1, " + QUOIN + ", pod: {resources: {limits: {memory: 128Mi}}}}");
-        assertThatThrownBy(() -> cluster.etcdctl("put", "k", "v")).hasMessageContaining("in another container");
+        String namespace = cluster.pods().get(0).getMetadata().getNamespace();
+        String put = "etcdctl --command-timeout=60s --dial-timeout=60s put k v 2>&1";
+        assertThat(KUBERNETES.kubectl("exec", "-n", namespace, "service/small-client", "--", "sh", "-c", put))
+                .contains("in another container", "OK");
         assertThat(Http.succeeds(cluster.endpoints().get(0) + "/health")).isTrue();
     }
 
