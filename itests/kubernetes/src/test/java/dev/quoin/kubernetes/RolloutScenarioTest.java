@@ -122,9 +122,8 @@ final class RolloutScenarioTest {
     @Test
     void etcdctlWarnsBesideASmallMember() {
         create("small", "{size: 1, " + QUOIN + ", pod: {resources: {limits: {memory: 128Mi}}}}");
-        String namespace = cluster.pods().get(0).getMetadata().getNamespace();
         String put = "etcdctl --command-timeout=60s --dial-timeout=60s put k v 2>&1";
-        assertThat(KUBERNETES.kubectl("exec", "-n", namespace, "service/small-client", "--", "sh", "-c", put))
+        assertThat(KUBERNETES.kubectl("exec", "-n", NAMESPACE, "service/small-client", "--", "sh", "-c", put))
                 .contains("in another container", "OK");
         assertThat(Http.succeeds(cluster.endpoints().get(0) + "/health")).isTrue();
     }
