@@ -79,7 +79,17 @@ public final class CallCounter {
         failed((cause instanceof LinkageError
                         ? cause.toString()
                         : cause.getClass().getName())
-                + (frames.length == 0 ? "" : " at " + frames[0]));
+                + (frames.length == 0 ? "" : " at " + firstOutsideTheJdk(frames)));
+    }
+
+    /** Bundles are in no named module, and the JDK's classes are. */
+    private static StackTraceElement firstOutsideTheJdk(StackTraceElement[] frames) {
+        for (StackTraceElement frame : frames) {
+            if (frame.getModuleName() == null) {
+                return frame;
+            }
+        }
+        return frames[0];
     }
 
     /** Returns the number of requests. */

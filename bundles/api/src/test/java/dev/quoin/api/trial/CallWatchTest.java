@@ -1,6 +1,7 @@
 package dev.quoin.api.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,14 @@ final class CallWatchTest {
 
         changed.failed("now");
         assertThat(watch.failure()).endsWith("now");
+    }
+
+    @Test
+    void anExceptionOfTheJdkIsLocatedInItsCaller() {
+        changed.failed(catchThrowable(() -> Integer.parseInt("a secret")));
+        assertThat(changed.lastCause())
+                .contains("NumberFormatException at", "CallWatchTest.java")
+                .doesNotContain("a secret");
     }
 
     @Test

@@ -293,7 +293,10 @@ final class FilterRunner implements AutoCloseable {
             }
             warnedAt = ticks;
         }
-        LOG.atWarn().addKeyValue("filter", name).setCause(cause).log(message);
+        // A warning has no stack trace, and the filter's author needs one.
+        (cause == null ? LOG.atWarn() : LOG.atError().setCause(cause))
+                .addKeyValue("filter", name)
+                .log(message);
     }
 
     @Override
