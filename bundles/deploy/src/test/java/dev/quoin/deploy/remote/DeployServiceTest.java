@@ -161,6 +161,7 @@ final class DeployServiceTest {
         Setting secret = new Setting(Setting.Kind.ENV, List.of("UNSET_SECRET"));
         requireRefusal(CONTENT, "no member that answers has the jar");
         requireRefusal(Content.EMPTY.withEngine("nosuch"), "no storage engine nosuch");
+        requireRefusal(Content.EMPTY.withEngine("nosuch"), "choose one of these, or");
         requireRefusal(new Content(List.of(), Map.of(), List.of("absent"), ""), "the required filter absent");
         requireRefusal(new Content(List.of(), Map.of("pid", Map.of("key", secret)), List.of(), ""), "UNSET_SECRET");
     }

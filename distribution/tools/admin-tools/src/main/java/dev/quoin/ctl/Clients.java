@@ -12,6 +12,10 @@ public final class Clients {
     public static String reason(RuntimeException failure) {
         Status status = Status.fromThrowable(failure);
         Throwable cause = status.getCause();
+        if (cause != null && FailureText.of(cause).contains("not an SSL/TLS record")) {
+            // Netty's own message is a dump of the bytes.
+            return "the endpoint does not serve TLS";
+        }
         return Objects.requireNonNullElse(
                         status.getDescription(), status.getCode().name())
                 + (cause == null ? "" : " (" + FailureText.of(cause) + ")");
