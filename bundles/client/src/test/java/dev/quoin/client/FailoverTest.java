@@ -55,6 +55,18 @@ final class FailoverTest {
         cleanup.forEach(Runnable::run);
     }
 
+    @Test
+    void aDeadlineThatPassesWithoutAConnectionSaysSo() throws IOException {
+        try (Client client = Client.builder()
+                .endpoints("http://127.0.0.1:" + Ports.free())
+                .failoverTimeout(Duration.ofSeconds(60))
+                .requestTimeout(Duration.ofMillis(200))
+                .build()) {
+            assertThatThrownBy(() -> client.get("key").join())
+                    .hasMessageContainingAll("DEADLINE_EXCEEDED", "no endpoint accepted a connection");
+        }
+    }
+
     private Client client(Status firstMember) throws IOException {
         Client client = Client.builder()
                 .channels(List.of(member("first", firstMember), member("second", Status.OK)))

@@ -58,6 +58,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private long requested;
     private boolean halfClosed;
     private boolean ended;
+    private boolean unconnected;
     private int attempts;
     private int renewals;
     private final AtomicInteger abandoned = new AtomicInteger();
@@ -118,6 +119,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             waiter = channel.endpoints.awaitProbe(endpoint, remaining, () -> serial.execute(() -> connect(token)));
         } else if (endpoint != null || remaining <= 0 || token.isCompletedExceptionally()) {
             // Without a connection the attempt fails, and its status says why.
+            unconnected = endpoint == null;
             attempt(endpoint == null ? channel.endpoints.current() : endpoint, token);
         } else {
             waiter = channel.endpoints.awaitConnection(remaining, () -> serial.execute(() -> connect(token)));
@@ -358,6 +360,13 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                     && String.valueOf(status.getDescription()).contains("revision of auth store is old");
         }
 
+        /** gRPC only knows that the attempt began too late, and not that the call had waited for a connection. */
+        private Status explained(Status status) {
+            return status.getCode() == Status.Code.DEADLINE_EXCEEDED && unconnected && attempts == 1 && !tracer.sent
+                    ? status.withDescription("context deadline exceeded while no endpoint accepted a connection")
+                    : status;
+        }
+
         private void retryOrClose(Status status, Metadata trailers, boolean renewed, boolean moved) {
             delegate = null;
             int endpoints = channel.endpoints.names().size();
@@ -376,7 +385,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                         () -> serial.execute(FailoverCall.this::authenticate));
             } else {
                 ended = true;
-                close(status, trailers);
+                close(explained(status), trailers);
             }
         }
     }
