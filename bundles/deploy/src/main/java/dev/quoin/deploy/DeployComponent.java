@@ -1,13 +1,17 @@
 package dev.quoin.deploy;
 
+import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.deploy.local.Services;
+import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -30,8 +34,20 @@ public final class DeployComponent {
     @Activate
     public DeployComponent(BundleContext context, @Reference ConfigurationAdmin admin, DeployConfig config) {
         Bundle framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
-        services = new Services(() -> (framework.getState() & (Bundle.STARTING | Bundle.ACTIVE)) == 0);
+        services = new Services(() -> (framework.getState() & (Bundle.STARTING | Bundle.ACTIVE)) == 0, engine -> engineBundles(context, engine));
         agent = new Agent(context, admin, services, config);
+    }
+
+    private static List<String> engineBundles(BundleContext context, String engine) {
+        try {
+            return context.getServiceReferences(BackendFactory.class, null).stream()
+                    .filter(service -> engine.equals(service.getProperty(BackendFactory.NAME)))
+                    .flatMap(service -> Stream.ofNullable(service.getBundle()))
+                    .map(Bundle::getSymbolicName)
+                    .toList();
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError("there is no filter", e);
+        }
     }
 
     @Activate

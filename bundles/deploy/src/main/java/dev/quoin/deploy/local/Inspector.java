@@ -101,6 +101,14 @@ public record Inspector(
                         .toList();
     }
 
+    private void requireEngineStays(Change change, String engine) throws DeployException {
+        if (change.kind() == Change.Kind.UNINSTALL
+                && services.engineBundles.apply(engine).contains(change.name())) {
+            throw new DeployException(change.name() + " provides the storage engine " + engine
+                    + ", which the member would still use; keep its jar under 'bundles', or name another 'engine'");
+        }
+    }
+
     /** Returns what the member would do to reach a content, and throws if it is clear that this would fail. The jars must be stored. */
     public List<String> check(Content content) throws DeployException {
         if (!installation.stuck().isEmpty()) {
@@ -131,6 +139,7 @@ public record Inspector(
         }
         Inventory end = inventory;
         for (Change change : changes) {
+            requireEngineStays(change, end.engine());
             lines.add(change.describe());
             end = end.after(change);
         }

@@ -7,6 +7,7 @@ import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Trial;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The services that come and go while a deployment updates their bundles, and the signal that this bundle stops. Thread-safe. */
@@ -28,11 +30,20 @@ public final class Services {
     /** The deadline of the steps of the latest change. */
     volatile Duration stepTimeout = Duration.ofMillis(Trial.DEFAULT.stepMillis());
 
+    /** Gives the symbolic names of the bundles that provide the storage engine of a name. */
+    final Function<String, List<String>> engineBundles;
+
     private static final long POLL_MILLIS = 20;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final BooleanSupplier frameworkStops;
 
+    /** For use outside a framework, where no bundle provides an engine. */
     public Services(BooleanSupplier frameworkStops) {
+        this(frameworkStops, engine -> List.of());
+    }
+
+    public Services(BooleanSupplier frameworkStops, Function<String, List<String>> engineBundles) {
+        this.engineBundles = engineBundles;
         this.frameworkStops = frameworkStops;
     }
 

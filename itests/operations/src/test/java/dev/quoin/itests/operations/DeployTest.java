@@ -159,6 +159,10 @@ final class DeployTest {
             assertThat(member.quoin("bundles").lines().filter(line -> line.contains("9.0.0")))
                     .hasSize(4);
             requireFiltered(member);
+            assertThat(deployer.fails("apply", deployer.file("", rule), "--dry-run"))
+                    .contains("com.example.engine provides the storage engine text");
+            assertThat(deployer.succeeds("apply", deployer.file("xodus", rule), "--dry-run"))
+                    .contains("uninstall com.example.engine");
 
             deployer.succeeds("rollback");
             assertThat(member.quoin("bundles")).doesNotContain("9.0.0", "com.example.engine");
