@@ -34,7 +34,9 @@ public final class DeployComponent {
     @Activate
     public DeployComponent(BundleContext context, @Reference ConfigurationAdmin admin, DeployConfig config) {
         Bundle framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
-        services = new Services(() -> (framework.getState() & (Bundle.STARTING | Bundle.ACTIVE)) == 0, engine -> engineBundles(context, engine));
+        services = new Services(
+                () -> (framework.getState() & (Bundle.STARTING | Bundle.ACTIVE)) == 0,
+                engine -> engineBundles(context, engine));
         agent = new Agent(context, admin, services, config);
     }
 

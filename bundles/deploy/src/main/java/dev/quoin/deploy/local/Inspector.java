@@ -135,7 +135,9 @@ public record Inspector(
         if (!content.engine().isEmpty() && !engines.contains(content.engine()) && !mayBringEngine) {
             throw new DeployException("there is no storage engine " + content.engine() + "; the member has "
                     + String.join(", ", engines) + "; choose one of these, or "
-                    + (inventory.hosted() ? "install the engine in the host" : "list the engine's jar under 'bundles'"));
+                    + (inventory.hosted()
+                            ? "install the engine in the host"
+                            : "list the engine's jar under 'bundles'"));
         }
         Inventory end = inventory;
         for (Change change : changes) {
