@@ -83,7 +83,8 @@ public final class FailureText {
     }
 
     /** Whether a wrapper reports a defect, such as a plugin's, whose author needs the exception's type. */
-    private static boolean namesUncheckedCause(Throwable wrapper, Throwable cause) {
+    private static boolean namesUncheckedCause(Throwable wrapper, Throwable wrapped) {
+        Throwable cause = isFromFuture(wrapped) ? wrapped.getCause() : wrapped;
         return cause instanceof RuntimeException
                 && !(cause instanceof UncheckedIOException || isFromFuture(cause) || isFromFuture(wrapper))
                 && cause.toString().equals(wrapper.getMessage());

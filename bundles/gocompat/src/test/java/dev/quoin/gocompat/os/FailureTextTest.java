@@ -62,7 +62,10 @@ class FailureTextTest {
         RuntimeException defect = new IllegalStateException("out of order");
         assertThat(FailureText.of(new CompletionException(new IOException(defect))))
                 .isEqualTo("java.lang.IllegalStateException: out of order");
-        assertThat(FailureText.of(new CompletionException(defect))).isEqualTo("out of order");
+        CompletionException awaited = new CompletionException(defect);
+        assertThat(FailureText.of(new IOException(awaited.getMessage(), awaited)))
+                .isEqualTo("java.lang.IllegalStateException: out of order");
+        assertThat(FailureText.of(awaited)).isEqualTo("out of order");
         assertThat(FailureText.of(new IOException(new UncheckedIOException(missing))))
                 .isEqualTo("f: no such file or directory");
     }
