@@ -48,6 +48,27 @@ class EtcdLoggerTest {
     }
 
     @Test
+    void namesTheClassOfAnExceptionThatCannotBePrinted() throws IOException {
+        Logger logger = logger("dev.quoin.server.Member", LogLevel.INFO);
+        logger.warn("first", new Unprintable());
+        logger.error("second", new IllegalStateException("outer", new Unprintable()));
+        assertThat(lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("first", "Unprintable cannot be printed"),
+                        line -> assertThat(line)
+                                .contains("second", "IllegalStateException cannot be printed", "getMessage"));
+    }
+
+    private static final class Unprintable extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public String getMessage() {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    @Test
     void leavesOutWhatIsBelowTheLevel() throws IOException {
         Logger logger = logger("dev.quoin.server.Bootstrap", LogLevel.WARN);
         logger.info("no");
