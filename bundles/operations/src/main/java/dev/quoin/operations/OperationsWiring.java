@@ -113,7 +113,11 @@ final class OperationsWiring implements AutoCloseable {
         check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context), trial);
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
         missing = new MissingBundles(
-                lacks::find, readiness::failure, failedComponents, context.getProperty(Constants.FRAMEWORK_UUID));
+                lacks::find,
+                this::frameworkStops,
+                readiness::failure,
+                failedComponents,
+                context.getProperty(Constants.FRAMEWORK_UUID));
         missing.reportStuck(trial.deadlines()::stuck);
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components, missing);
@@ -234,8 +238,12 @@ final class OperationsWiring implements AutoCloseable {
         operations.dataWarning().ifPresent(LOG::warn);
     }
 
+    private boolean frameworkStops() {
+        return context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING;
+    }
+
     private void look() {
-        if (context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING) {
+        if (frameworkStops()) {
             // Everything stops with the framework; nothing is missing.
             return;
         }

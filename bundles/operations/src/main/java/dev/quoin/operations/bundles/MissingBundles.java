@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ public final class MissingBundles implements Absence {
 
     private final FailedComponents components;
     private final Supplier<List<String>> finder;
+    private final BooleanSupplier frameworkStops;
     private final Supplier<String> failure;
     private final BundleNames withheld;
     private final BundleNames stopped;
@@ -26,15 +28,21 @@ public final class MissingBundles implements Absence {
 
     /**
      * @param finder lists what is missing, and may block
+     * @param frameworkStops tells whether the framework has begun to stop
      * @param failure supplies the reason why the member failed, or the empty string
      * @param framework its UUID
      */
     public MissingBundles(
-            Supplier<List<String>> finder, Supplier<String> failure, FailedComponents components, String framework) {
+            Supplier<List<String>> finder,
+            BooleanSupplier frameworkStops,
+            Supplier<String> failure,
+            FailedComponents components,
+            String framework) {
         this.withheld = BundleNames.withheld(framework);
         this.stopped = BundleNames.stopped(framework);
         this.components = components;
         this.finder = finder;
+        this.frameworkStops = frameworkStops;
         this.failure = failure;
     }
 
@@ -142,6 +150,10 @@ public final class MissingBundles implements Absence {
         components.look();
         Set<String> found = new LinkedHashSet<>(withheld.names());
         found.addAll(finder.get());
+        if (frameworkStops.getAsBoolean()) {
+            // The search may have seen bundles that the framework had just stopped.
+            return;
+        }
         List<String> now = new ArrayList<>(found);
         List<String> before = missing;
         missing = List.copyOf(now);

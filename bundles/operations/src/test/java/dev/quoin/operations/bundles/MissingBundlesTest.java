@@ -9,8 +9,14 @@ import org.junit.jupiter.api.Test;
 final class MissingBundlesTest {
     private List<String> found = List.of();
     private String failure = "";
+    private boolean stopping;
+    private Runnable duringSearch = () -> {};
     private final MissingBundles missing = new MissingBundles(
-            () -> found,
+            () -> {
+                duringSearch.run();
+                return found;
+            },
+            () -> stopping,
             () -> failure,
             new FailedComponents(List::of, Runnable::run),
             UUID.randomUUID().toString());
@@ -43,6 +49,14 @@ final class MissingBundlesTest {
         missing.failureIsPrivate(true);
         assertThat(missing.reason()).contains("quoin status").doesNotContain("plum");
         assertThat(missing.fullReason()).contains(failure);
+    }
+
+    @Test
+    void nothingIsMissingIfTheFrameworkBeginsToStopDuringTheSearch() {
+        found = List.of("dev.quoin.backend.rocksdb");
+        duringSearch = () -> stopping = true;
+        missing.look();
+        assertThat(missing.missing()).isEmpty();
     }
 
     @Test
