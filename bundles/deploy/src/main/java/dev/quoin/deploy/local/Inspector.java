@@ -105,7 +105,8 @@ public record Inspector(
         if (change.kind() == Change.Kind.UNINSTALL
                 && services.engineBundles.apply(engine).contains(change.name())) {
             throw new DeployException(change.name() + " provides the storage engine " + engine
-                    + ", which the member would still use; keep its jar under 'bundles', or name another 'engine'");
+                    + ", which the member would still use; keep its jar under 'bundles', name another 'engine', or first run"
+                    + " 'quoin backend switch' on the member");
         }
     }
 

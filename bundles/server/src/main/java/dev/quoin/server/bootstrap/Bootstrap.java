@@ -244,8 +244,8 @@ public final class Bootstrap {
                 throw new BootException(
                         "cannot rebuild the backend in " + directory.snap() + ": there is no checkpoint after index "
                                 + reached + ", and the log from there on has a gap or is damaged (" + e.getMessage()
-                                + "); copy the missing checkpoint or the damaged file back from a backup, restore a"
-                                + " snapshot, or, in a cluster, run etcdutl rebuild on this member",
+                                + "); copy the missing checkpoint or the damaged file back from a backup that was made after"
+                                + " the file's last write, restore a snapshot, or, in a cluster, run etcdutl rebuild on this member",
                         e);
             }
             repair.repair(e, store);
