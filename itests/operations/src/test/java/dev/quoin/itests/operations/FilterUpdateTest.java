@@ -123,6 +123,14 @@ final class FilterUpdateTest {
     }
 
     @Test
+    void theStackTraceOfItsExceptionIsInTheLogAndNotInTheAnswer() throws Exception {
+        assertThat(put("defect").join())
+                .contains("failed; see the member's log")
+                .doesNotContain("has a defect");
+        assertThat(member.log()).contains("the guard has a defect", "GuardFilter.check(GuardFilter.java:");
+    }
+
+    @Test
     void theClusterStatusShowsTheBundleAndItsFilter() throws Exception {
         Await.until(
                 "the hash of the jar",

@@ -48,6 +48,7 @@ final class RolloutRunTest {
     private final List<Server> servers = new ArrayList<>();
     private final Path directory;
     private final SignedDeployment signed;
+    private volatile Status offerStatus = Status.FAILED_PRECONDITION;
 
     RolloutRunTest(@TempDir Path directory) throws DeployException {
         this.directory = directory;
@@ -123,6 +124,16 @@ final class RolloutRunTest {
                 .contains("runs on 1 of 1 members");
     }
 
+    @Test
+    void aFailureAfterAnAnswerIsNotBlamedOnTheEndpoints() throws IOException {
+        offerStatus = Status.UNAVAILABLE;
+
+        assertThat(apply("engine: memory", member(report(Outcome.COMPLETE, List.of()))))
+                .startsWith("1 ")
+                .contains(OFFERED, "see the members' logs")
+                .doesNotContain("check --endpoints");
+    }
+
     private ClusterReport report(Outcome outcome, List<String> clientUrls, Peer... others) {
         List<Peer> members = new ArrayList<>(List.of(others));
         members.add(new Peer(
@@ -154,9 +165,8 @@ final class RolloutRunTest {
                 }))
                 .addMethod(
                         DeployMethods.OFFER,
-                        ServerCalls.asyncUnaryCall((request, response) -> response.onError(Status.FAILED_PRECONDITION
-                                .withDescription(OFFERED)
-                                .asException())))
+                        ServerCalls.asyncUnaryCall((request, response) -> response.onError(
+                                offerStatus.withDescription(OFFERED).asException())))
                 .build();
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(service)
