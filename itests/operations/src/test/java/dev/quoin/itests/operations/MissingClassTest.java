@@ -52,7 +52,7 @@ final class MissingClassTest {
     @ParameterizedTest
     @CsvSource({
         "PinnedRange.Pass, get --prefix k, " + FAILED,
-        "ForgottenRevisions, compact --physical 3, compaction failed"
+        "Compactor.1, compact --physical 3, compaction failed"
     })
     void aRangeOrCompactionFailsAndTheMemberServes(String lost, String command, String error) throws IOException {
         start();
