@@ -209,10 +209,13 @@ public final class Member {
             starting.start();
             starting.follow(delays);
             run = starting;
-        } finally {
-            if (run == null) {
+        } catch (Exception | Error failure) {
+            try {
                 starting.close();
+            } catch (Exception closing) {
+                failure.addSuppressed(closing);
             }
+            throw failure;
         }
     }
 

@@ -4,11 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.Client;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.BundleContext;
 
 /** The options with which members start. */
 @Tag("long")
@@ -33,6 +44,52 @@ class StartTest {
                 .hasMessageContaining("--election-timeout[500ms] should be at least as 5 times as");
         assertThatThrownBy(() -> Cluster.of(1).flags("--data-dir=/tmp/x")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Cluster.of(0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theCauseOfAFailedStartIsNotHiddenByABundleThatDoesNotStop(@TempDir Path directory) throws IOException {
+        ClusterBuilder builder = Cluster.of(1).flags("--storage-backend=nosuch").bundles(slowToStop(directory));
+        System.setProperty(SlowToStop.HELD, "true");
+        try {
+            assertThatThrownBy(builder::start)
+                    .hasMessageContaining("nosuch is not installed")
+                    .hasStackTraceContaining("did not stop in time");
+        } finally {
+            System.clearProperty(SlowToStop.HELD);
+        }
+    }
+
+    /** Stops only when a system property is cleared, because its bundle shares no class with the test. */
+    public static final class SlowToStop implements BundleActivator {
+        static final String HELD = "slow-to-stop.held";
+
+        @Override
+        public void start(BundleContext context) {}
+
+        @Override
+        public void stop(BundleContext context) throws InterruptedException {
+            while (Boolean.getBoolean(HELD)) {
+                Thread.sleep(20);
+            }
+        }
+    }
+
+    private static Path slowToStop(Path directory) throws IOException {
+        Manifest manifest = new Manifest();
+        Attributes headers = manifest.getMainAttributes();
+        headers.putValue("Manifest-Version", "1.0");
+        headers.putValue("Bundle-ManifestVersion", "2");
+        headers.putValue("Bundle-SymbolicName", "com.example.slow");
+        headers.putValue("Bundle-Activator", SlowToStop.class.getName());
+        headers.putValue("Import-Package", "org.osgi.framework");
+        String entry = SlowToStop.class.getName().replace('.', '/') + ".class";
+        Path file = directory.resolve("slow.jar");
+        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifest);
+                InputStream in = SlowToStop.class.getResourceAsStream("/" + entry)) {
+            jar.putNextEntry(new JarEntry(entry));
+            in.transferTo(jar);
+        }
+        return file;
     }
 
     @Test
