@@ -21,11 +21,14 @@ final class ProductionRows {
             "300 clients: puts a second, after a million",
             "300 clients: p99 in ms, after a million",
             "300 clients: transactions of 4 kB a second",
-            "30 clients: puts of 100 kB a second",
+            "8 clients: puts of 100 kB a second",
             "resident MiB of a member after these loads");
 
     private static final int CLIENTS = 300;
     private static final long KEYS = 200_000;
+
+    /** With 30, the send buffer of etcd's leader can overflow on a slow machine, and puts then time out. */
+    private static final int LARGE_PUT_CLIENTS = 8;
 
     private final Pair pair;
     private final Options options;
@@ -99,7 +102,7 @@ final class ProductionRows {
                     this::afterAMillion,
                     () -> List.of(measure(to, CLIENTS, new Requests(0, 10_000, 4_000).txns(), 20_000)
                             .perSecond()),
-                    () -> List.of(measure(to, 30, new Requests(0, 1_000, 100_000).puts(), 2_000)
+                    () -> List.of(measure(to, LARGE_PUT_CLIENTS, new Requests(0, 1_000, 100_000).puts(), 2_000)
                             .perSecond()),
                     () -> List.of(cluster.sum(member -> member.mebibytes("VmRSS")) / ClusterProcesses.MEMBERS));
             List<Double> figures = new ArrayList<>();
