@@ -50,10 +50,7 @@ final class MissingClassTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({
-        "PinnedRange.Pass, get --prefix k, " + FAILED,
-        "Compactor.1, compact --physical 3, compaction failed"
-    })
+    @CsvSource({"PinnedRange.Pass, get --prefix k, " + FAILED, "Compactor.1, compact --physical 3, compaction failed"})
     void aRangeOrCompactionFailsAndTheMemberServes(String lost, String command, String error) throws IOException {
         start();
         member.tryPrint("put", "k", "kept again");
