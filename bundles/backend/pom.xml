@@ -51,6 +51,11 @@
       <groupId>dev.quoin</groupId>
       <artifactId>gocompat</artifactId>
       <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

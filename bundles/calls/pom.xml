@@ -16,6 +16,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
       <scope>provided</scope>
     </dependency>

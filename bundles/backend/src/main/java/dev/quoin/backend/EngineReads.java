@@ -1,5 +1,7 @@
 package dev.quoin.backend;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
@@ -22,8 +24,8 @@ final class EngineReads {
         trial.enter();
         try {
             return get(engine, bucket, key, null);
-        } catch (BackendException | RuntimeException | Error e) {
-            trial.failed(e);
+        } catch (Throwable e) {
+            trial.failed(printable(e));
             throw e;
         } finally {
             trial.leave();

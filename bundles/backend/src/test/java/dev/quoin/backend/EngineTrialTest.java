@@ -11,8 +11,16 @@ import dev.quoin.api.backend.MoveCanceledException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.itests.support.CarelessException;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A new engine serves while the old one stays complete. */
 class EngineTrialTest extends ThreeEngines {
@@ -30,19 +38,29 @@ class EngineTrialTest extends ThreeEngines {
         return move;
     }
 
-    @Test
-    void anEngineThatFailsIsDroppedAndNoWriteFails() throws Exception {
+    static Stream<Arguments> failures() {
+        return Stream.of(
+                Arguments.of("a/B", new NoClassDefFoundError("a/B")),
+                Arguments.of("IOException", new IOException()),
+                Arguments.of("UnprintableException", Named.of("unprintable", new CarelessException())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void anEngineThatFailsIsDroppedAndNoWriteFails(String reported, Throwable failure) throws Exception {
         try (StateStore store = active.open(root)) {
             Migration move = onTrial(store);
             other.trouble = () -> {
-                throw new NoClassDefFoundError("a/B");
+                throw CarelessException.undeclared(failure);
             };
+            other.afterClose = CarelessException::raise;
             Transactions.append(store, 3);
             store.commit(Durability.SYNCED);
 
             assertThatThrownBy(move::await)
                     .hasMessageContaining("failed in its trial")
-                    .hasMessageContaining("a/B");
+                    .hasMessageContaining(reported);
             assertThat(store.engine()).isEqualTo("xodus");
             assertThat(Transactions.lastOf(store)).isEqualTo(3);
             Transactions.awaitFiles(root, "active", "xodus-1");

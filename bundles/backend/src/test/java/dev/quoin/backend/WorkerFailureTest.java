@@ -18,11 +18,12 @@ import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.itests.support.CarelessException;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Unchecked exceptions on the writer thread and the copier thread. */
+/** Unexpected exceptions on the writer thread and the copier thread. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WorkerFailureTest extends ThreeEngines {
 
@@ -35,6 +36,29 @@ class WorkerFailureTest extends ThreeEngines {
             };
             assertThatThrownBy(() -> store.commit(Durability.SYNCED)).hasMessageContaining("injected");
             assertThat(store.failure()).hasMessageContaining("injected");
+        }
+    }
+
+    @Test
+    void aCarelessExceptionInTheEngineFailsTheStoreAndItsCommit() throws Exception {
+        StateStore store = active(new LocalDisk(), "").open(root);
+        append(store, 1);
+        xodus.trouble = CarelessException::raise;
+        assertThatThrownBy(() -> store.commit(Durability.SYNCED)).hasMessageContaining("CarelessException");
+        xodus.afterClose = CarelessException::raise;
+        assertThatThrownBy(store::close).hasMessageContainingAll("closing storage engine", "CarelessException");
+    }
+
+    @Test
+    void aSwitchEndsAtACarelessExceptionAndItsCopyIsRemoved() throws Exception {
+        ActiveStore active = active(new LocalDisk(), "");
+        try (StateStore store = active.open(root)) {
+            append(store, 1);
+            other.trouble = CarelessException::raise;
+            other.afterClose = CarelessException::raise;
+            assertThatThrownBy(active.switchTo("other", null, progress -> {})::await)
+                    .hasMessageContaining("CarelessException");
+            assertThat(files(root)).containsExactly("active", "xodus-1");
         }
     }
 

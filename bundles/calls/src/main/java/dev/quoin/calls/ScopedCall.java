@@ -1,5 +1,7 @@
 package dev.quoin.calls;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.memory.CallTypes;
 import dev.quoin.api.memory.Charge;
@@ -251,7 +253,8 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         }
     }
 
-    private void failed(Throwable cause) {
+    private void failed(Throwable thrown) {
+        Throwable cause = printable(thrown);
         scope.counter().failed(cause);
         log(cause);
         close(FAILED);
@@ -291,8 +294,8 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
             if (service != null) {
                 event.accept(service);
             }
-        } catch (RuntimeException | Error e) {
-            log(e);
+        } catch (Throwable e) {
+            log(printable(e));
         } finally {
             scope.leave(this);
             if (ownsMemory) {

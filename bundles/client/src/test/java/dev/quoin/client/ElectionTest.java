@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
@@ -18,6 +19,11 @@ import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +108,27 @@ final class ElectionTest {
         Await.until("two leaders", () -> leaders.size() >= 2);
         assertThat(leaders).containsExactly(FIRST, OWN);
         assertThat(observing).isNotDone();
+    }
+
+    @Test
+    void anObservationEndsAtAListenersExceptionThatCannotBePrinted() throws Exception {
+        CompletableFuture<Void> observing = election.observe(leader -> {
+            throw CarelessException.raise();
+        });
+        list(FIRST);
+        assertThat(failure(observing)).isEqualTo(Status.Code.UNKNOWN);
+    }
+
+    @Test
+    void anObservationEndsAtAnInterceptorsExceptionThatCannotBePrinted() {
+        Client view = client.intercept(new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                throw CarelessException.raise();
+            }
+        });
+        assertThat(failure(view.election("e").observe(leaders::add))).isEqualTo(Status.Code.FAILED_PRECONDITION);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.client.connection.Tokens;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
@@ -114,6 +115,17 @@ final class SuppliedTokensTest {
             watches.take().close(INVALID, new Metadata());
             Await.until("the outcome", () -> !watches.isEmpty() || watch.done().isDone());
             assertThat(watch.done()).isNotDone();
+        }
+    }
+
+    @Test
+    void aSuppliersExceptionThatCannotBePrintedIsNamed() {
+        try (Client client = builder.tokenSupplier(() -> {
+                    throw CarelessException.raise();
+                })
+                .build()) {
+            assertThatThrownBy(client.put("k", "v")::join)
+                    .hasMessageContainingAll("UNAUTHENTICATED", "CarelessException");
         }
     }
 

@@ -5,6 +5,7 @@ import static dev.quoin.client.ScriptedMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
@@ -127,6 +128,16 @@ final class WatchTest {
         });
         accept();
         assertThat(failure(watch.done())).isEqualTo(Status.Code.DATA_LOSS);
+    }
+
+    @Test
+    void aListenersExceptionThatCannotBePrintedFailsTheWatch() throws Exception {
+        watch = client.watch(Keys.watchOfPrefix(Keys.of("")).build(), response -> {
+            throw CarelessException.raise();
+        });
+        var dependent = watch.done().thenRun(() -> {});
+        accept();
+        assertThat(failure(dependent)).isEqualTo(Status.Code.UNKNOWN);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.calls.CallScope;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
@@ -35,6 +36,7 @@ final class CallScopeTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private volatile Thread startedOn;
     private volatile Thread cancelledOn;
+    private volatile Throwable checkFailure = new NoClassDefFoundError("gone");
     private Running endpoint;
     private Clients clients;
 
@@ -117,6 +119,24 @@ final class CallScopeTest {
     }
 
     @Test
+    void anExceptionThatCannotBePrintedEndsItsCallAndCounts() throws Exception {
+        endpoint.paths.add(
+                (request, responder) -> {
+                    throw CarelessException.raise();
+                },
+                scope,
+                List.of("/careless"),
+                Set.of("client"));
+        assertThat(clients.post("/careless", "").get()).startsWith("500");
+        assertThat(scope.counter().failures()).isOne();
+
+        checkFailure = new CarelessException();
+        var stub = HealthGrpc.newBlockingStub(clients.channel);
+        assertThatThrownBy(() -> stub.check(REQUEST)).hasMessage("UNKNOWN: the service failed; see the member's log");
+        assertThat(scope.counter().failures()).isEqualTo(2);
+    }
+
+    @Test
     void anHttpHandlerThatThrowsCountsAsAFailure() throws Exception {
         endpoint.paths.add(
                 (request, responder) -> {
@@ -142,7 +162,7 @@ final class CallScopeTest {
     private final class Service extends HealthGrpc.HealthImplBase {
         @Override
         public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> response) {
-            throw new NoClassDefFoundError("gone");
+            throw CarelessException.undeclared(checkFailure);
         }
 
         @Override

@@ -248,7 +248,7 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
         } catch (MemberException | IllegalStateException e) {
             // The member stops, is busy, or has compacted the revision that was being read.
             LOG.atDebug().setCause(e).log("failed to read the limits or their keys");
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.atError().setCause(e).log("failed to follow the limits");
         }
         return false;

@@ -14,7 +14,7 @@ record Reading(DoubleSupplier value, Object owner) implements Series {
         double read;
         try {
             read = value.getAsDouble();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             read = Double.NaN;
         }
         page.sample(name, labels.text(), read);

@@ -1,5 +1,7 @@
 package dev.quoin.server;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import dev.quoin.gocompat.os.FailureText;
@@ -158,7 +160,8 @@ final class MemberSupervisor {
         Runnable reported = () -> {
             try {
                 task.run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable thrown) {
+                Throwable e = printable(thrown);
                 LOG.error("failed to start or stop the member", e);
                 notifier.failed(e.toString());
             }

@@ -17,6 +17,7 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Watcher;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -109,6 +110,24 @@ final class ScopeTest {
         assertThat(List.of(events.take(), events.take())).containsExactlyInAnyOrder("broken stopped", "sound event");
         member.putAndWait("k", "2");
         assertThat(events.take()).isEqualTo("sound event");
+        assertThat(member.fatal).isNotDone();
+    }
+
+    @Test
+    void aCallbackWhoseExceptionCannotBePrintedEndsItsOwnCall() throws Exception {
+        WiredMember member = serve();
+        Reply<PutResponse> careless = new Broken<>() {
+            @Override
+            public void done(PutResponse response) {
+                throw CarelessException.raise();
+            }
+        };
+        Scope printing = new Scope(status, failure -> events.add(failure.toString()));
+        new Dispatcher(printing)
+                .put(Caller.ANONYMOUS, PutRequest.newBuilder().setKey(KEY).build(), careless);
+        assertThat(events.take()).contains("CarelessException cannot be printed");
+        assertThat(events.take()).isEqualTo("failed INTERNAL");
+        member.putAndWait("k", "after");
         assertThat(member.fatal).isNotDone();
     }
 

@@ -69,7 +69,7 @@ public final class RelayedMeters implements Meters {
     private static void connect(Relay relay, Meters meters) {
         try {
             relay.connect(meters);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             failed(relay, e);
         }
     }
@@ -111,7 +111,7 @@ public final class RelayedMeters implements Meters {
         public void add(long amount) {
             try {
                 counter.add(amount);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 failed(this, e);
             }
         }
@@ -141,7 +141,7 @@ public final class RelayedMeters implements Meters {
         public void observe(double value) {
             try {
                 histogram.observe(value);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 failed(this, e);
             }
         }

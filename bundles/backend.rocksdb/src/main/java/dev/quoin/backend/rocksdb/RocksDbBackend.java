@@ -57,7 +57,7 @@ final class RocksDbBackend implements Backend {
             NativeLibrary.load(directory);
             backend = new RocksDbBackend(directory, lock, openDatabase(directory), writes);
             backend.load();
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             Backend opened = backend;
             try (lock;
                     opened) {
@@ -129,7 +129,7 @@ final class RocksDbBackend implements Backend {
         }
         try {
             guard.run("cannot write to", action);
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             failed = true;
             throw e;
         }

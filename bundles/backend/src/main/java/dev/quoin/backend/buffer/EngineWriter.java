@@ -1,5 +1,7 @@
 package dev.quoin.backend.buffer;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Durability;
@@ -68,7 +70,8 @@ public final class EngineWriter {
                         closeAll();
                     } catch (BackendException e) {
                         failure = e;
-                    } catch (RuntimeException | Error e) {
+                    } catch (Throwable thrown) {
+                        Throwable e = printable(thrown);
                         failure = new BackendException("closing storage engine " + engineName() + ": " + e, e);
                     }
                     // Before awaitEnd() returns, so that its caller can open the store again at once.
@@ -112,7 +115,8 @@ public final class EngineWriter {
             } catch (BackendException e) {
                 log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
                 queue.fail(e);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable thrown) {
+                Throwable e = printable(thrown);
                 // The engine may hold part of a batch: stop writing, but keep serving reads.
                 log.error("storage engine {} failed", engineName(), e);
                 queue.fail(new BackendException("storage engine " + engineName() + ": " + e, e));
@@ -125,13 +129,14 @@ public final class EngineWriter {
     private void performOrEndTrial(WriterWork work) throws BackendException {
         try {
             perform(work);
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             Trial running = trial;
             if (running == null || queue.failure() != null) {
                 throw e;
             }
-            log.error("storage engine {} failed in its trial", engineName(), e);
-            running.calls().failed(e);
+            Throwable cause = printable(e);
+            log.error("storage engine {} failed in its trial", engineName(), cause);
+            running.calls().failed(cause);
             abandonTrial();
             perform(work);
         }
@@ -150,9 +155,10 @@ public final class EngineWriter {
                 running.calls().count();
                 running.former().backend.apply(new ChecksummedBatch(batch), durability);
             }
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
+            Throwable cause = printable(e);
             queue.fail(new BackendException(
-                    "storage engine " + running.former().factory.name() + ": " + e, e));
+                    "storage engine " + running.former().factory.name() + ": " + cause, cause));
             throw e;
         }
     }
@@ -227,8 +233,8 @@ public final class EngineWriter {
             try {
                 task.run();
                 done.complete(null);
-            } catch (BackendException | RuntimeException | Error e) {
-                done.completeExceptionally(e);
+            } catch (Throwable e) {
+                done.completeExceptionally(printable(e));
             }
         });
         if (!willRun) {

@@ -1,6 +1,7 @@
 package dev.quoin.backend.buffer;
 
-import dev.quoin.api.backend.BackendException;
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.backend.directory.OpenEngine;
 import java.util.HashSet;
 import java.util.Set;
@@ -70,8 +71,8 @@ final class RetiredEngines {
     private static void close(OpenEngine old) {
         try {
             old.backend.close();
-        } catch (BackendException | RuntimeException | LinkageError e) {
-            log.warn("closing {}: {}", old.directory, e.getMessage());
+        } catch (Throwable e) {
+            log.warn("closing {}: {}", old.directory, printable(e).getMessage());
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.quoin.backend.migration;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.backend.buffer.EngineWriter;
 import dev.quoin.backend.buffer.WriterWork;
@@ -106,9 +108,9 @@ final class Changeover {
             if (to != null) {
                 to.backend.close();
             }
-        } catch (BackendException | RuntimeException | LinkageError e) {
+        } catch (Throwable e) {
             // Closing writes, so it fails on a full disk.
-            log.debug("closing {}", marker.directory(), e);
+            log.debug("closing {}", marker.directory(), printable(e));
         }
         removeCopy();
         writer.callAtBoundary(() -> writer.teeInto(null));

@@ -1,5 +1,7 @@
 package dev.quoin.backend.migration;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Bucket;
@@ -130,7 +132,8 @@ public final class Migration implements StoreMove {
             return Step.CANCELED;
         } catch (BackendException e) {
             failure = e;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable thrown) {
+            Throwable e = printable(thrown);
             failure = new BackendException("backend migration failed: " + e, e);
         }
         return Step.FAILED;

@@ -98,7 +98,7 @@ final class ProgressReport {
             reportedNanos = nanos;
             try {
                 listener.accept(latest);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 // Its bundle may have been updated since it started the migration.
                 LOG.warn("the listener of a backend migration failed; continuing without it", e);
                 listener = progress -> {};

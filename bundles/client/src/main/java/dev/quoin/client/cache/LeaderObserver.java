@@ -1,5 +1,7 @@
 package dev.quoin.client.cache;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Promise;
 import dev.quoin.client.connection.SerialExecutor;
@@ -76,7 +78,7 @@ public final class LeaderObserver implements RangeCache.Observer {
                     listener.accept(leader);
                 }
             } catch (Throwable e) {
-                done.completeExceptionally(new CompletionException(e));
+                done.completeExceptionally(new CompletionException(printable(e)));
             }
         });
     }

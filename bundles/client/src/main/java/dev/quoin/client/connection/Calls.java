@@ -1,5 +1,7 @@
 package dev.quoin.client.connection;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -88,7 +90,8 @@ public final class Calls {
     }
 
     /** Returns the status of a call that an interceptor has prevented by throwing. */
-    public static Status refusedLocally(Throwable thrown) {
+    public static Status refusedLocally(Throwable original) {
+        Throwable thrown = printable(original);
         Status status = Status.fromThrowable(thrown);
         return status.getCode() == Status.Code.UNKNOWN
                 ? Status.FAILED_PRECONDITION

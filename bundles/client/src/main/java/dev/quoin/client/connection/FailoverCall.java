@@ -1,5 +1,6 @@
 package dev.quoin.client.connection;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.MessageLite;
@@ -46,7 +47,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private final CallOptions options;
     private final boolean repeatable;
     private final Context context = Context.current();
-    private final SynchronizationContext serial = new SynchronizationContext((thread, failure) -> abort(failure));
+    private final SynchronizationContext serial =
+            new SynchronizationContext((thread, failure) -> abort(printable(failure)));
     private final List<Q> messages = new ArrayList<>(1);
     private final long started = System.nanoTime();
     private Metadata headers = new Metadata();

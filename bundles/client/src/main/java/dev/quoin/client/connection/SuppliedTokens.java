@@ -1,5 +1,7 @@
 package dev.quoin.client.connection;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +52,8 @@ final class SuppliedTokens {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 fail(result, "interrupted", e);
-            } catch (Throwable e) {
+            } catch (Throwable thrown) {
+                Throwable e = printable(thrown);
                 fail(result, String.valueOf(e.getMessage()), e);
             }
         });

@@ -94,7 +94,7 @@ public abstract class Reconciler {
             }
             try {
                 onResponse.accept(response);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 onFailure.accept(Status.fromThrowable(e));
             }
         });

@@ -1,5 +1,7 @@
 package dev.quoin.client.watch;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.keys.Namespace;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -96,7 +98,7 @@ public final class WatchDelivery implements Watcher.Sink {
         try {
             listener.accept(response);
         } catch (Throwable e) {
-            fail(e);
+            fail(printable(e));
             return;
         }
         if (response.getCreated() && !response.getCanceled() && response.getCompactRevision() == 0) {

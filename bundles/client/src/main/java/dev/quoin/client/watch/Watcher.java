@@ -187,7 +187,7 @@ public final class Watcher {
                             : response.toBuilder()
                                     .setWatchId(request.getWatchId())
                                     .build()));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             // The position has passed these events, so continuing, as after an OutOfMemoryError, would leave a gap.
             fail(Status.fromThrowable(e));
         }

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.http;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.memory.Charge;
@@ -61,8 +63,8 @@ final class HttpExchange implements HttpResponder {
     static void runGuarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
-            LOG.error("a callback of an HTTP handler failed", e);
+        } catch (Throwable e) {
+            LOG.error("a callback of an HTTP handler failed", printable(e));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.http;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpUpload;
@@ -77,7 +79,7 @@ final class Router {
         try {
             return request != null
                     && (isProbe(request) || (entry != null && entry.handler().isEssential(request)));
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.debug("an HTTP handler failed", e);
             return false;
         }
@@ -130,7 +132,7 @@ final class Router {
         } else if (!exchange.answered()) {
             try {
                 entry.handler().refuse(request, exchange, reason);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 failed(request, e);
             }
         }
@@ -150,7 +152,7 @@ final class Router {
         try {
             HttpHandler handler = entry.handler();
             return (gate.closed() && handler.waitsForMember(request)) || (gate.replacing() && handler.lacksService());
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             failed(request, e);
             return false;
         }
@@ -171,7 +173,7 @@ final class Router {
         }
         try {
             return handler.streams(request) && enter.test(entry.scope()) ? handler.begin(request, exchange) : null;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             failed(request, e);
             return null;
         }
@@ -233,7 +235,8 @@ final class Router {
         }
     }
 
-    private void failed(HttpRequest request, Throwable cause) {
+    private void failed(HttpRequest request, Throwable thrown) {
+        Throwable cause = printable(thrown);
         PathTable.Entry entry = site.paths().find(site.listener(), request.path());
         if (entry != null) {
             entry.scope().counter().failed(cause);

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.http;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
@@ -91,7 +93,8 @@ final class UploadFlow {
                 over = true;
                 receiver.end();
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable thrown) {
+            Throwable e = printable(thrown);
             LOG.error("the receiver of an upload failed", e);
             abort(new IOException("the receiver of an upload failed", e));
             transport.abort();

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.http;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
@@ -268,8 +270,8 @@ final class WebSocketSession implements WebSocket {
                 incomplete.add(-2L * next.length);
                 paused = !listener.message(next, this::resume);
             }
-        } catch (RuntimeException | Error e) {
-            LOG.error("a WebSocket listener failed", e);
+        } catch (Throwable e) {
+            LOG.error("a WebSocket listener failed", printable(e));
             messages.clear();
             close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR);
         }

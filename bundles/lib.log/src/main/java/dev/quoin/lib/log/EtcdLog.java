@@ -1,5 +1,7 @@
 package dev.quoin.lib.log;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -109,27 +111,9 @@ public final class EtcdLog implements AutoCloseable {
         if (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }
-        try {
-            emit(host, now, lineLevel, caller, message, fields, cause);
-        } catch (RuntimeException | LinkageError | StackOverflowError failure) {
-            if (cause == null) {
-                throw failure;
-            }
-            // The methods of a plugin's exception are that plugin's code, and must not make the caller fail.
-            Throwable substitute = new Exception(cause.getClass().getName() + " cannot be printed");
-            substitute.setStackTrace(failure.getStackTrace());
-            emit(host, now, lineLevel, caller, message, fields, substitute);
+        if (cause != null) {
+            cause = printable(cause);
         }
-    }
-
-    private void emit(
-            @Nullable HostLog host,
-            Instant now,
-            LogLevel lineLevel,
-            String caller,
-            String message,
-            List<LogLine.Field> fields,
-            @Nullable Throwable cause) {
         MaskedSecrets known = secrets;
         if (known != null) {
             message = known.text(message);

@@ -56,7 +56,7 @@ class EtcdLoggerTest {
                 .satisfiesExactly(
                         line -> assertThat(line).contains("first", "Unprintable cannot be printed"),
                         line -> assertThat(line)
-                                .contains("second", "IllegalStateException cannot be printed", "getMessage"));
+                                .contains("second", "IllegalStateException cannot be printed", "EtcdLoggerTest.java:"));
     }
 
     private static final class Unprintable extends RuntimeException {
@@ -64,7 +64,7 @@ class EtcdLoggerTest {
 
         @Override
         public String getMessage() {
-            throw new UnsupportedOperationException();
+            throw new AssertionError();
         }
     }
 

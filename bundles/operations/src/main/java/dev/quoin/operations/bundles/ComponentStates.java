@@ -1,5 +1,7 @@
 package dev.quoin.operations.bundles;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.trial.Secrets;
 import dev.quoin.operations.bundles.ComponentState.Phase;
 import io.grpc.BindableService;
@@ -150,8 +152,8 @@ public final class ComponentStates {
                     if (context.getService(service) instanceof BindableService grpc) {
                         var unused = grpc.bindService();
                     }
-                } catch (RuntimeException | LinkageError e) {
-                    return rootCause(e.toString());
+                } catch (Throwable e) {
+                    return rootCause(printable(e).toString());
                 } finally {
                     context.ungetService(service);
                 }

@@ -1,5 +1,7 @@
 package dev.quoin.operations.work;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step.Outcome;
@@ -130,7 +132,8 @@ public final class OperationThread implements AutoCloseable {
         } catch (OperationException e) {
             LOG.debug("operation failed", e);
             operation.end(Outcome.FAILED, deadlines.explain(e.reason()), e.advice());
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable thrown) {
+            Throwable e = printable(thrown);
             LOG.atError().setCause(e).log(operation.name() + " failed: " + e);
             operation.end(Outcome.FAILED, e.toString(), "The member's log has the stack trace.");
         }

@@ -151,7 +151,7 @@ final class Subscription {
             if (!closed) {
                 listener.endpointChanged(new EndpointEvent(type, endpoint), filter);
             }
-        } catch (RuntimeException | LinkageError | AssertionError e) {
+        } catch (Throwable e) {
             LOG.warn("a listener failed on the endpoint {}", Keys.quoted(Keys.of(endpoint.getId())), e);
         }
     }

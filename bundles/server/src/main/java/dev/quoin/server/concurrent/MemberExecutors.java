@@ -34,7 +34,7 @@ public interface MemberExecutors {
             return execute(() -> {
                 try {
                     task.run();
-                } catch (RuntimeException | Error e) {
+                } catch (Throwable e) {
                     failed.accept(new MemberException(
                             EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
                     throw e;

@@ -20,7 +20,7 @@ public final class TaskFailures {
             public void run() {
                 try {
                     task.run();
-                } catch (RuntimeException | Error e) {
+                } catch (Throwable e) {
                     failedRuns++;
                     if (failedRuns == FAILED_RUNS_MAX) {
                         failing.add(name);

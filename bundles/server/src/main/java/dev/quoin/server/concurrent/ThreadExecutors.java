@@ -53,7 +53,7 @@ public final class ThreadExecutors implements MemberExecutors {
     private static void guarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.atError().setCause(e).log("a background task failed");
         }
     }

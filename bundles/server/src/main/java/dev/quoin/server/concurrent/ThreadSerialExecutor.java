@@ -61,7 +61,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
         submit(() -> {
             try {
                 answer.complete(question.get());
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 answer.completeExceptionally(e);
                 throw e;
             }

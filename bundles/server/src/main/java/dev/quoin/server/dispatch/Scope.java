@@ -1,5 +1,7 @@
 package dev.quoin.server.dispatch;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import java.util.LinkedHashSet;
@@ -83,7 +85,7 @@ public final class Scope implements AutoCloseable {
     }
 
     void failed(Throwable failure) {
-        failures.accept(failure);
+        failures.accept(printable(failure));
     }
 
     /** Ends all registrations, and refuses new ones. Requests in progress are still answered. */

@@ -1,6 +1,5 @@
 package dev.quoin.server.integrity;
 
-import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
@@ -143,7 +142,7 @@ public final class Scrub implements Runnable {
             }
         } catch (CorruptRecordException | DamagedStoreException e) {
             found(String.valueOf(e.getMessage()));
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             abort(e);
         } finally {
             running.set(false);

@@ -168,7 +168,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     loop.compact(index);
                 }
                 backlog.saving(false);
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (Throwable e) {
                 saveFailed(snapshot, e);
             }
         });
@@ -331,7 +331,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     save(point, json, pinned, required, loop);
                 }
                 outcome.complete(true);
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (Throwable e) {
                 outcome.completeExceptionally(e);
             } finally {
                 backlog.saving(false);

@@ -125,7 +125,7 @@ public final class Exchange {
         future.whenComplete((result, failure) -> {
             try {
                 step.accept(result, failure);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 LOG.error("failed to answer a v2 request", e);
                 abort();
             } finally {

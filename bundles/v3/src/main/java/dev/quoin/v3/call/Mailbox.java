@@ -61,7 +61,7 @@ public final class Mailbox {
     static void runLogged(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.atError().setCause(e).log("a task of a gRPC call failed");
         }
     }

@@ -82,7 +82,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
             } catch (MemberException e) {
                 answered();
                 end(Statuses.of(e));
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 answered();
                 throw e;
             }

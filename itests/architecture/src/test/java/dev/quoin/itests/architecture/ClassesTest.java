@@ -33,6 +33,7 @@ final class ClassesTest {
             "dev.quoin.calls.lease",
             "dev.quoin.calls.member",
             "dev.quoin.gocompat.asn1",
+            "dev.quoin.gocompat.errors",
             "dev.quoin.gocompat.file",
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.http",

@@ -3,6 +3,7 @@ package dev.quoin.compat.client;
 import dev.quoin.client.Client;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CallRelay;
+import dev.quoin.itests.support.CarelessException;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,17 +111,12 @@ final class Mischief implements AutoCloseable {
             pause(oneIn(30) ? Integer.MAX_VALUE : millis());
         }
         if (oneIn(10)) {
-            raise(List.of(
+            throw CarelessException.undeclared(List.of(
                             new IOException(INJECTED),
                             new StackOverflowError(INJECTED),
                             new IllegalStateException(INJECTED))
                     .get(random.nextInt(3)));
         }
-    }
-
-    @SuppressWarnings("unchecked") // Kotlin's listeners throw checked exceptions in this way.
-    private static <T extends Throwable> void raise(Throwable thrown) throws T {
-        throw (T) thrown;
     }
 
     /** Gives a request up after a random time, in one of three ways. The result is empty if that came first. */

@@ -159,7 +159,7 @@ public final class FilterChain implements AutoCloseable {
         }
         try {
             passage.serve.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             // This may be a filter's thread, where the API bundle that made the call cannot catch the exception.
             LOG.atError()
                     .addKeyValue("method", passage.request.method())

@@ -1,5 +1,7 @@
 package dev.quoin.server.access.filter;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState.Condition;
@@ -232,7 +234,8 @@ final class FilterRunner implements AutoCloseable {
                 passage.refused = true;
                 refuse(passage, refusal);
             };
-        } catch (Throwable failure) {
+        } catch (Throwable thrown) {
+            Throwable failure = printable(thrown);
             counts.failed();
             calls.failed(failure);
             warn("a request filter failed; refused the request", failure);

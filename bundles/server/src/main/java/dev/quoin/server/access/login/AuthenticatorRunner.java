@@ -1,5 +1,7 @@
 package dev.quoin.server.access.login;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.server.EtcdError;
@@ -92,7 +94,8 @@ final class AuthenticatorRunner implements AutoCloseable {
         Optional<Grant> grant;
         try {
             grant = check(call, credentials);
-        } catch (Throwable failure) {
+        } catch (Throwable thrown) {
+            Throwable failure = printable(thrown);
             calls.failed(failure);
             warn("an authenticator failed", failure);
             fail(call, unavailable("failed; see the member's log"));

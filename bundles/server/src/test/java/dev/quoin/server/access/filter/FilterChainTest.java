@@ -12,6 +12,7 @@ import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.FilterTrial;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -140,6 +141,17 @@ class FilterChainTest {
 
         assertRefused(send("alice", "Put", PUT), EtcdError.Code.INTERNAL, "failed; see the member's log");
         assertThat(send("bob", "Put", PUT)).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void aFilterWhoseExceptionCannotBePrintedFailsAndDoesNotHang() {
+        add(
+                request -> {
+                    throw CarelessException.raise();
+                },
+                Map.of());
+
+        assertRefused(send("alice", "Put", PUT), EtcdError.Code.INTERNAL, "failed; see the member's log");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import dev.quoin.server.concurrent.ThreadExecutors;
@@ -50,6 +51,22 @@ class AuthenticatorRunnerTest {
             return Optional.of(new Authentication("alice", Instant.MAX));
         }
     };
+
+    @Test
+    void anExceptionThatCannotBePrintedFailsItsCallAtOnce() {
+        Authenticator throwing = new Authenticator() {
+            @Override
+            public Optional<Authentication> checkToken(String token) {
+                throw CarelessException.raise();
+            }
+        };
+        try (AuthenticatorRunner runner = new AuthenticatorRunner(throwing, "a", 1, threadsWithManualTime)) {
+            assertThat(runner.ask(new Credentials(null, "token")))
+                    .failsWithin(Await.LIMIT)
+                    .withThrowableThat()
+                    .withMessageContaining("failed; see the member's log");
+        }
+    }
 
     @Test
     void whileAllThreadsHangCallsFailAtOnceAndLaterSucceedAgain() {

@@ -1,0 +1,5 @@
+/** Exceptions that plugins and applications throw. */
+@NullMarked
+package dev.quoin.gocompat.errors;
+
+import org.jspecify.annotations.NullMarked;
