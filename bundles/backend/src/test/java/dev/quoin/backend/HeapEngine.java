@@ -39,6 +39,8 @@ public final class HeapEngine implements BackendFactory {
     volatile int batchBytesMin = 32 << 10;
     volatile int valueBytesMax = Integer.MAX_VALUE;
     volatile boolean closeFails;
+    volatile Runnable beforeSnapshot = () -> {};
+    volatile Runnable beforeSize = () -> {};
     volatile Runnable afterClose = () -> {};
     final AtomicInteger syncedBatches = new AtomicInteger();
     final AtomicInteger open = new AtomicInteger();
@@ -161,6 +163,7 @@ public final class HeapEngine implements BackendFactory {
         @Override
         public BackendSnapshot snapshot() throws BackendException {
             check();
+            beforeSnapshot.run();
             return state();
         }
 
@@ -176,6 +179,7 @@ public final class HeapEngine implements BackendFactory {
 
         @Override
         public long sizeOnDisk() {
+            beforeSize.run();
             return 0;
         }
 

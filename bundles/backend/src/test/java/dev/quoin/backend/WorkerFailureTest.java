@@ -63,6 +63,33 @@ class WorkerFailureTest extends ThreeEngines {
     }
 
     @Test
+    void anEngineThatFailsAtItsFirstSnapshotIsClosed() throws Exception {
+        ActiveStore active = active(new LocalDisk(), "");
+        try (StateStore store = active.open(root)) {
+            append(store, 1);
+            other.beforeSnapshot = CarelessException::raise;
+            assertThatThrownBy(active.switchTo("other", null, progress -> {})::await)
+                    .hasMessageContaining("CarelessException");
+            assertThat(other.open).hasValue(0);
+        }
+    }
+
+    @Test
+    void anEngineThatCannotTellItsSizeIsNotActivated() throws Exception {
+        ActiveStore active = active(new LocalDisk(), "");
+        try (StateStore store = active.open(root)) {
+            append(store, 1);
+            other.beforeSize = WorkerFailureTest::fail;
+            assertThatThrownBy(active.switchTo("other", null, progress -> {})::await)
+                    .hasMessageContaining("injected");
+            assertThat(root.resolve("backend/active")).content().contains("xodus-1");
+            append(store, 2);
+            store.commit(Durability.SYNCED);
+            assertThat(lastOf(store)).isEqualTo(2);
+        }
+    }
+
+    @Test
     void theWriterEndsAlthoughItsLastTaskThrows() throws Exception {
         OpenEngine engine = new StoreDirectory(new LocalDisk(), root).open(xodus, "xodus-1");
         BatchQueue queue = new BatchQueue(Batching.of(3_600_000, 20), engine.snapshot());

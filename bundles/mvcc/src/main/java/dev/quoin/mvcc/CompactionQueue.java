@@ -169,7 +169,7 @@ final class CompactionQueue implements AutoCloseable {
         }
         try {
             return OptionalInt.of(hashing.hash(next.revision, next.before, this::hasRead));
-        } catch (BackendException | RuntimeException e) {
+        } catch (Exception e) {
             if (stopping) {
                 throw e;
             }

@@ -267,11 +267,18 @@ public final class EngineWriter {
 
     /** Switches to an engine that holds the same state, of which {@code newest} is a snapshot. */
     public void flipTo(OpenEngine target, SharedSnapshot newest) {
+        flipTo(target, newest, sizeOnDisk);
+        measure();
+    }
+
+    /** Switches in the same way, but without calling the engine's code. */
+    public void flipTo(OpenEngine target, SharedSnapshot newest, long targetSizeOnDisk) {
         engine = target;
         factory = target.factory;
         tee = null;
         queue.refreshed(newest);
-        measure();
+        sizeOnDisk = targetSizeOnDisk;
+        sizes = target.backend.sizes();
     }
 
     /** Switches to an engine that holds the same state, and keeps the present one up to date. */

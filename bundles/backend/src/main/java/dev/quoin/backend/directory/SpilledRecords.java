@@ -45,7 +45,7 @@ public final class SpilledRecords {
                 engine.apply(new Deletions(Bucket.KEY, keys), Durability.BUFFERED);
             }
             engine.apply(new Deletions(Bucket.LOCAL, List.of(marker())), Durability.SYNCED);
-        } catch (BackendException | RuntimeException e) {
+        } catch (Throwable e) {
             try (engine) {
                 throw e;
             }

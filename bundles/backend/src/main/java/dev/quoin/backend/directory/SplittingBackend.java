@@ -34,7 +34,7 @@ final class SplittingBackend extends ForwardingBackend {
         }
         try (BackendSnapshot state = engine.snapshot()) {
             return new SplittingBackend(engine, SplitValue.all(state));
-        } catch (BackendException | RuntimeException e) {
+        } catch (Throwable e) {
             try (engine) {
                 throw e;
             }

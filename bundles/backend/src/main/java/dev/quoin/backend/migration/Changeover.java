@@ -74,6 +74,8 @@ final class Changeover {
     void flip(OpenEngine to, CatchUp written) throws BackendException {
         requireNoFailure(to);
         written.finish();
+        // Once the marker is replaced, a failure of the new engine could no longer cancel the switch.
+        long sizeOnDisk = to.backend.sizeOnDisk();
         SharedSnapshot newest = to.snapshot();
         try {
             dependencies.directory().prepare(to, marker);
@@ -92,7 +94,7 @@ final class Changeover {
         }
         OpenEngine old = served ? writer.passTrial() : writer.engine();
         writer.retire(old, () -> remove(old.directory));
-        writer.flipTo(to, newest);
+        writer.flipTo(to, newest, sizeOnDisk);
     }
 
     /** Closes the copy, and deletes it unless the marker may already name it. */

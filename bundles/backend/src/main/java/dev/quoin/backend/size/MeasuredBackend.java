@@ -34,7 +34,7 @@ public final class MeasuredBackend extends ForwardingBackend {
                 }
             }
             return new MeasuredBackend(engine, record, new Sizes(inUse, Math.max(inUse, record.total)));
-        } catch (BackendException | RuntimeException e) {
+        } catch (Throwable e) {
             try (engine) {
                 throw e;
             }

@@ -317,7 +317,7 @@ final class CatchUp {
             try {
                 long upTo = history.read(from, to, eventBatch);
                 return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
-            } catch (BackendException | RuntimeException e) {
+            } catch (Exception e) {
                 if (repeated && to == from) {
                     throw e;
                 }

@@ -1,5 +1,7 @@
 package dev.quoin.server.service.kv;
 
+import static dev.quoin.gocompat.errors.UnprintableException.printable;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
@@ -180,9 +182,9 @@ public final class KeyValues {
             }
             try {
                 read.run();
-            } catch (LinkageError e) {
+            } catch (Throwable e) {
                 // This may be the Raft thread or the apply thread, whose failure stops the member.
-                LOG.atError().setCause(e).log("failed to serve a read");
+                LOG.atError().setCause(printable(e)).log("failed to serve a read");
                 reply.failed(new MemberException(
                         EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
             }

@@ -9,6 +9,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Pieces;
+import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
@@ -56,6 +57,8 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a member answers to writes when the quota is exhausted, and to reads then. */
 class KeyValuesTest {
@@ -77,7 +80,7 @@ class KeyValuesTest {
     private volatile KeyValueState state;
     private Proposals proposals;
     private ReadIndexes reads;
-    private boolean classIsMissing;
+    private Throwable readFailure;
     private KeyValues keyValues;
 
     @BeforeEach
@@ -89,8 +92,8 @@ class KeyValuesTest {
         reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, meters);
         keyValues = new KeyValues(
                 () -> {
-                    if (classIsMissing) {
-                        throw new NoClassDefFoundError("missing from an updated bundle");
+                    if (readFailure != null) {
+                        throw CarelessException.undeclared(readFailure);
                     }
                     return state.keyValues;
                 },
@@ -265,9 +268,10 @@ class KeyValuesTest {
         assertThat(abandoned.failure()).isEqualTo(EtcdError.STOPPED.text());
     }
 
-    @Test
-    void aReadThatLacksAClassFailsAndSparesTheThreadThatConfirmsIt() throws Exception {
-        classIsMissing = true;
+    @ParameterizedTest
+    @ValueSource(classes = {NoClassDefFoundError.class, IllegalStateException.class, IOException.class})
+    void aReadThatThrowsFailsAndSparesTheThreadThatConfirmsIt(Class<? extends Throwable> type) throws Exception {
+        readFailure = type.getConstructor().newInstance();
         RecordedReply<RangeResponse> answer = new RecordedReply<>();
         keyValues.range(RangeRequest.newBuilder().setKey(PUT.getKey()).build(), answer);
         scripted.settle();
