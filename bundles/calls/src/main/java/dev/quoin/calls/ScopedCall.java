@@ -1,12 +1,11 @@
 package dev.quoin.calls;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.memory.CallTypes;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -127,9 +126,9 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     private void start(ServerCallHandler<Q, R> service, Metadata headers) {
         scope.calling();
         try {
-            CallContext.start(memory.call(), () -> listener = service.startCall(call, headers));
-        } catch (Throwable e) {
-            failed(e);
+            SafeCaller.run(
+                    () -> CallContext.start(memory.call(), () -> listener = service.startCall(call, headers)),
+                    this::failed);
         } finally {
             scope.returned();
         }
@@ -243,18 +242,19 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         ServerCall.Listener<Q> service = listener;
         scope.calling();
         try {
-            if (service != null) {
-                event.accept(service);
-            }
-        } catch (Throwable e) {
-            failed(e);
+            SafeCaller.run(
+                    () -> {
+                        if (service != null) {
+                            event.accept(service);
+                        }
+                    },
+                    this::failed);
         } finally {
             scope.returned();
         }
     }
 
-    private void failed(Throwable thrown) {
-        Throwable cause = printable(thrown);
+    private void failed(Throwable cause) {
         scope.counter().failed(cause);
         log(cause);
         close(FAILED);
@@ -288,14 +288,16 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         ReadinessGate.Waiter waiting = waiter;
         waiter = null;
         try {
-            if (waiting != null) {
-                waiting.cancel();
-            }
-            if (service != null) {
-                event.accept(service);
-            }
-        } catch (Throwable e) {
-            log(printable(e));
+            SafeCaller.run(
+                    () -> {
+                        if (waiting != null) {
+                            waiting.cancel();
+                        }
+                        if (service != null) {
+                            event.accept(service);
+                        }
+                    },
+                    this::log);
         } finally {
             scope.leave(this);
             if (ownsMemory) {

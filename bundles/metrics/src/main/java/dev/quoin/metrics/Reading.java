@@ -1,5 +1,6 @@
 package dev.quoin.metrics;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -11,12 +12,7 @@ record Reading(DoubleSupplier value, Object owner) implements Series {
 
     @Override
     public void print(TextPage page, String name, Labels labels) {
-        double read;
-        try {
-            read = value.getAsDouble();
-        } catch (Throwable e) {
-            read = Double.NaN;
-        }
+        double read = SafeCaller.call(value::getAsDouble, e -> Double.NaN);
         page.sample(name, labels.text(), read);
     }
 }

@@ -1,9 +1,8 @@
 package dev.quoin.server;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
@@ -158,13 +157,10 @@ final class MemberSupervisor {
             return;
         }
         Runnable reported = () -> {
-            try {
-                task.run();
-            } catch (Throwable thrown) {
-                Throwable e = printable(thrown);
+            SafeCaller.run(task::run, e -> {
                 LOG.error("failed to start or stop the member", e);
                 notifier.failed(e.toString());
-            }
+            });
         };
         Future<?> unused = executor.schedule(reported, delayMillis, TimeUnit.MILLISECONDS);
     }

@@ -1,11 +1,10 @@
 package dev.quoin.endpoint.http;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -61,11 +60,7 @@ final class HttpExchange implements HttpResponder {
 
     /** Runs a handler's callback and logs a failure, which must not affect the rest of the connection. */
     static void runGuarded(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
-            LOG.error("a callback of an HTTP handler failed", printable(e));
-        }
+        SafeCaller.run(task::run, e -> LOG.error("a callback of an HTTP handler failed", e));
     }
 
     boolean answered() {

@@ -1,7 +1,5 @@
 package dev.quoin.endpoint.http;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpUpload;
@@ -12,6 +10,7 @@ import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.tls.ClientCertificates;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -76,13 +75,14 @@ final class Router {
     /** Whether the request may use the budget's reserve: it is a probe, or {@link HttpHandler#isEssential} holds. */
     static boolean isEssential(HttpSite site, @Nullable HttpRequest request) {
         PathTable.Entry entry = request == null ? null : site.paths().find(site.listener(), request.path());
-        try {
-            return request != null
-                    && (isProbe(request) || (entry != null && entry.handler().isEssential(request)));
-        } catch (Throwable e) {
-            LOG.debug("an HTTP handler failed", e);
-            return false;
-        }
+        return SafeCaller.call(
+                () -> request != null
+                        && (isProbe(request)
+                                || (entry != null && entry.handler().isEssential(request))),
+                e -> {
+                    LOG.debug("an HTTP handler failed", e);
+                    return false;
+                });
     }
 
     /** The type of work that a request is admitted as. Its handler may correct that with {@link Charge#classify}. */
@@ -130,11 +130,7 @@ final class Router {
         } else if (request == null || entry == null) {
             exchange.fail(429, reason + "\n");
         } else if (!exchange.answered()) {
-            try {
-                entry.handler().refuse(request, exchange, reason);
-            } catch (Throwable e) {
-                failed(request, e);
-            }
+            SafeCaller.run(() -> entry.handler().refuse(request, exchange, reason), e -> failed(request, e));
         }
     }
 
@@ -149,13 +145,16 @@ final class Router {
         if (entry == null) {
             return gate.replacing() && !isProbe(request);
         }
-        try {
-            HttpHandler handler = entry.handler();
-            return (gate.closed() && handler.waitsForMember(request)) || (gate.replacing() && handler.lacksService());
-        } catch (Throwable e) {
-            failed(request, e);
-            return false;
-        }
+        return SafeCaller.call(
+                () -> {
+                    HttpHandler handler = entry.handler();
+                    return (gate.closed() && handler.waitsForMember(request))
+                            || (gate.replacing() && handler.lacksService());
+                },
+                e -> {
+                    failed(request, e);
+                    return false;
+                });
     }
 
     /** Begins the request if its handler takes the body in parts; else null. */
@@ -171,12 +170,12 @@ final class Router {
                 || !CleanPath.of(request.path()).equals(request.path())) {
             return null;
         }
-        try {
-            return handler.streams(request) && enter.test(entry.scope()) ? handler.begin(request, exchange) : null;
-        } catch (Throwable e) {
-            failed(request, e);
-            return null;
-        }
+        return SafeCaller.call(
+                () -> handler.streams(request) && enter.test(entry.scope()) ? handler.begin(request, exchange) : null,
+                e -> {
+                    failed(request, e);
+                    return null;
+                });
     }
 
     /** Hands the whole request to its handler. */
@@ -214,11 +213,10 @@ final class Router {
         if (entry != null && !enter.test(entry.scope())) {
             exchange.abort();
         } else if (entry != null) {
+            HttpHandler handler = entry.handler();
             entry.scope().calling();
             try {
-                entry.handler().handle(request, exchange);
-            } catch (Throwable e) {
-                failed(request, e);
+                SafeCaller.run(() -> handler.handle(request, exchange), e -> failed(request, e));
             } finally {
                 entry.scope().returned();
             }
@@ -235,8 +233,7 @@ final class Router {
         }
     }
 
-    private void failed(HttpRequest request, Throwable thrown) {
-        Throwable cause = printable(thrown);
+    private void failed(HttpRequest request, Throwable cause) {
         PathTable.Entry entry = site.paths().find(site.listener(), request.path());
         if (entry != null) {
             entry.scope().counter().failed(cause);

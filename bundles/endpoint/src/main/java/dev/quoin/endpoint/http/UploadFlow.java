@@ -1,10 +1,9 @@
 package dev.quoin.endpoint.http;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -83,22 +82,23 @@ final class UploadFlow {
     }
 
     private void deliver() {
-        try {
-            while (!paused && !held.isEmpty()) {
-                byte[] next = held.remove();
-                reserved.add(-next.length - PART_BYTES);
-                paused = !receiver.part(next, this::resume);
-            }
-            if (complete && held.isEmpty() && !over) {
-                over = true;
-                receiver.end();
-            }
-        } catch (Throwable thrown) {
-            Throwable e = printable(thrown);
-            LOG.error("the receiver of an upload failed", e);
-            abort(new IOException("the receiver of an upload failed", e));
-            transport.abort();
-        }
+        SafeCaller.run(
+                () -> {
+                    while (!paused && !held.isEmpty()) {
+                        byte[] next = held.remove();
+                        reserved.add(-next.length - PART_BYTES);
+                        paused = !receiver.part(next, this::resume);
+                    }
+                    if (complete && held.isEmpty() && !over) {
+                        over = true;
+                        receiver.end();
+                    }
+                },
+                e -> {
+                    LOG.error("the receiver of an upload failed", e);
+                    abort(new IOException("the receiver of an upload failed", e));
+                    transport.abort();
+                });
     }
 
     /** Always resumes in a later task, since the receiver may call this before its {@code part} has returned. */

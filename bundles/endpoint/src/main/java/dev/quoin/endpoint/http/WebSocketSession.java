@@ -1,13 +1,12 @@
 package dev.quoin.endpoint.http;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
 import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -263,18 +262,20 @@ final class WebSocketSession implements WebSocket {
     }
 
     private void deliver() {
-        try {
-            while (!paused && !messages.isEmpty()) {
-                byte[] next = messages.remove();
-                waitingBytes -= next.length;
-                incomplete.add(-2L * next.length);
-                paused = !listener.message(next, this::resume);
-            }
-        } catch (Throwable e) {
-            LOG.error("a WebSocket listener failed", printable(e));
-            messages.clear();
-            close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR);
-        }
+        SafeCaller.run(
+                () -> {
+                    while (!paused && !messages.isEmpty()) {
+                        byte[] next = messages.remove();
+                        waitingBytes -= next.length;
+                        incomplete.add(-2L * next.length);
+                        paused = !listener.message(next, this::resume);
+                    }
+                },
+                e -> {
+                    LOG.error("a WebSocket listener failed", e);
+                    messages.clear();
+                    close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR);
+                });
     }
 
     private void resume() {

@@ -66,4 +66,14 @@ public final class SafeCaller {
             throw e;
         }
     }
+
+    /** Runs the task. If it throws, runs the clean-up and passes the exception on unchanged. */
+    public static void cleanUpOnFailure(Runnable task, Runnable cleanUp) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            cleanUp.run();
+            throw e;
+        }
+    }
 }

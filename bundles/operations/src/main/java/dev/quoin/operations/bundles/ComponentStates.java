@@ -1,8 +1,7 @@
 package dev.quoin.operations.bundles;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.trial.Secrets;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.operations.bundles.ComponentState.Phase;
 import io.grpc.BindableService;
 import java.util.ArrayList;
@@ -149,11 +148,14 @@ public final class ComponentStates {
         for (ServiceReference<?> service : services == null ? new ServiceReference<?>[0] : services) {
             if (id.equals(service.getProperty(ComponentConstants.COMPONENT_ID))) {
                 try {
-                    if (context.getService(service) instanceof BindableService grpc) {
-                        var unused = grpc.bindService();
-                    }
-                } catch (Throwable e) {
-                    return rootCause(printable(e).toString());
+                    return SafeCaller.call(
+                            () -> {
+                                if (context.getService(service) instanceof BindableService grpc) {
+                                    var unused = grpc.bindService();
+                                }
+                                return "";
+                            },
+                            e -> rootCause(e.toString()));
                 } finally {
                     context.ungetService(service);
                 }

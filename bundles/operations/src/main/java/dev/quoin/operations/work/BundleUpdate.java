@@ -1,6 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
@@ -20,8 +21,6 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Version;
 import org.osgi.framework.wiring.FrameworkWiring;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a bundle with another version. If no other bundle imports its packages, it is stopped, updated and started;
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * is restored.
  */
 public final class BundleUpdate {
-    private static final Logger LOG = LoggerFactory.getLogger(BundleUpdate.class);
 
     public record Tools(
             BundleContext context,
@@ -138,10 +136,12 @@ public final class BundleUpdate {
         Version version = target.getVersion();
         FailureHandler failureHandler = before.critical ? FailureHandler.begin(tools.context, tools.readiness) : null;
         try {
-            turn(operation, target, jar, before);
-            tools.check.verify(before.baseline, tools.readiness::failure);
-        } catch (OperationException | RuntimeException | LinkageError e) {
-            goBack(operation, target, before, failureHandler, explained(e));
+            SafeCaller.run(
+                    () -> {
+                        turn(operation, target, jar, before);
+                        tools.check.verify(before.baseline, tools.readiness::failure);
+                    },
+                    e -> goBack(operation, target, before, failureHandler, OperationThread.explained(operation, e)));
         } finally {
             if (failureHandler != null) {
                 failureHandler.end();
@@ -196,34 +196,28 @@ public final class BundleUpdate {
             OperationException cause)
             throws OperationException {
         operation.now("the update failed (" + cause.reason() + "); rolling back");
-        try {
-            turn(operation, target, tools.overrides.of(target).orElse(null), before);
-            String failure = tools.check.verifyRollback(before.baseline, tools.readiness::failure);
-            if (!failure.isEmpty()) {
-                throw new OperationException(failure, "");
-            }
-        } catch (OperationException | RuntimeException | LinkageError thrown) {
-            OperationException e = explained(thrown);
-            if (failureHandler != null && !tools.check.shuttingDown()) {
-                // Unregisters the handler first, or it would intercept this failure and the process would stay up.
-                failureHandler.end();
-                tools.launcher.giveUp(e.reason());
-            }
-            throw new OperationException(
-                    cause.reason() + "; the rollback failed too: " + e.reason(),
-                    "Restart the member to return to the previous version.",
-                    e);
-        }
+        SafeCaller.run(
+                () -> {
+                    turn(operation, target, tools.overrides.of(target).orElse(null), before);
+                    String failure = tools.check.verifyRollback(before.baseline, tools.readiness::failure);
+                    if (!failure.isEmpty()) {
+                        throw new OperationException(failure, "");
+                    }
+                },
+                thrown -> {
+                    OperationException e = OperationThread.explained(operation, thrown);
+                    if (failureHandler != null && !tools.check.shuttingDown()) {
+                        // Unregisters the handler first, or it would intercept this failure and the process would stay
+                        // up.
+                        failureHandler.end();
+                        tools.launcher.giveUp(e.reason());
+                    }
+                    throw new OperationException(
+                            cause.reason() + "; the rollback failed too: " + e.reason(),
+                            "Restart the member to return to the previous version.",
+                            e);
+                });
         throw new OperationException(cause.reason() + "; rolled back to the previous version", cause.advice(), cause);
-    }
-
-    /** The check calls services of the new version, which may throw anything. */
-    private static OperationException explained(Throwable thrown) {
-        if (thrown instanceof OperationException known) {
-            return known;
-        }
-        LOG.error("a bundle update failed", thrown);
-        return new OperationException(thrown.toString(), "The member's log has the stack trace.", thrown);
     }
 
     private static void content(Bundle target, @Nullable Path jar) throws OperationException {

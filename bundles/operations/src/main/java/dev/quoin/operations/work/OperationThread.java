@@ -1,10 +1,9 @@
 package dev.quoin.operations.work;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -124,19 +123,22 @@ public final class OperationThread implements AutoCloseable {
     }
 
     private void run(RunningOperation operation, Work work) {
-        try {
-            String end = work.run(operation);
-            if (end != null) {
-                operation.end(Outcome.DONE, end, "");
-            }
-        } catch (OperationException e) {
-            LOG.debug("operation failed", e);
-            operation.end(Outcome.FAILED, deadlines.explain(e.reason()), e.advice());
-        } catch (Throwable thrown) {
-            Throwable e = printable(thrown);
-            LOG.atError().setCause(e).log(operation.name() + " failed: " + e);
-            operation.end(Outcome.FAILED, e.toString(), "The member's log has the stack trace.");
+        SafeCaller.run(
+                () -> Optional.ofNullable(work.run(operation)).ifPresent(end -> operation.end(Outcome.DONE, end, "")),
+                thrown -> {
+                    OperationException e = explained(operation, thrown);
+                    LOG.debug("operation failed", e);
+                    operation.end(Outcome.FAILED, deadlines.explain(e.reason()), e.advice());
+                });
+    }
+
+    /** An operation calls the services of the bundle that it changes, which may throw anything. */
+    static OperationException explained(Operation operation, Throwable thrown) {
+        if (thrown instanceof OperationException known) {
+            return known;
         }
+        LOG.atError().setCause(thrown).log(operation.name() + " failed: " + thrown);
+        return new OperationException(thrown.toString(), "The member's log has the stack trace.", thrown);
     }
 
     @Override

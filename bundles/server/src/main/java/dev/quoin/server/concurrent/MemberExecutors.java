@@ -2,6 +2,7 @@ package dev.quoin.server.concurrent;
 
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.function.Consumer;
 
 /**
@@ -31,15 +32,9 @@ public interface MemberExecutors {
 
         /** Queues a task that answers a request. If the task throws, {@code failed} gets an error for the client. */
         default boolean execute(Runnable task, Consumer<MemberException> failed) {
-            return execute(() -> {
-                try {
-                    task.run();
-                } catch (Throwable e) {
-                    failed.accept(new MemberException(
-                            EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
-                    throw e;
-                }
-            });
+            Runnable report = () -> failed.accept(
+                    new MemberException(EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
+            return execute(() -> SafeCaller.cleanUpOnFailure(task, report));
         }
 
         /** Waits for the queued tasks, for a bounded time. */

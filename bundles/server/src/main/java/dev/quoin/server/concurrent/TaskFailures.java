@@ -1,5 +1,6 @@
 package dev.quoin.server.concurrent;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
@@ -18,15 +19,12 @@ public final class TaskFailures {
 
             @Override
             public void run() {
-                try {
-                    task.run();
-                } catch (Throwable e) {
+                SafeCaller.cleanUpOnFailure(task, () -> {
                     failedRuns++;
                     if (failedRuns == FAILED_RUNS_MAX) {
                         failing.add(name);
                     }
-                    throw e;
-                }
+                });
                 failedRuns = 0;
                 failing.remove(name);
             }

@@ -1,5 +1,6 @@
 package dev.quoin.server.concurrent;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -51,11 +52,7 @@ public final class ThreadExecutors implements MemberExecutors {
     }
 
     private static void guarded(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
-            LOG.atError().setCause(e).log("a background task failed");
-        }
+        SafeCaller.run(task::run, e -> LOG.atError().setCause(e).log("a background task failed"));
     }
 
     private static void end(String name, ExecutorService executor) {

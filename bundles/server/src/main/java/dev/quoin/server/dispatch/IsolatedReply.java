@@ -28,10 +28,7 @@ class IsolatedReply<T> implements Reply<T> {
 
     @Override
     public void done(T response) {
-        try {
-            reply.done(response);
-        } catch (Throwable failure) {
-            scope.failed(failure);
+        if (!scope.run(() -> reply.done(response))) {
             undelivered();
         }
     }
@@ -48,32 +45,17 @@ class IsolatedReply<T> implements Reply<T> {
 
     @Override
     public final long nanosLeft() {
-        try {
-            return reply.nanosLeft();
-        } catch (Throwable failure) {
-            scope.failed(failure);
-            return 0;
-        }
+        return scope.call(reply::nanosLeft, 0L);
     }
 
     @Override
     public final boolean reserve(long bytes) {
-        try {
-            return reply.reserve(bytes);
-        } catch (Throwable failure) {
-            scope.failed(failure);
-            return false;
-        }
+        return scope.call(() -> reply.reserve(bytes), false);
     }
 
     @Override
     public final boolean prefersPieces(long bytes) {
-        try {
-            return reply.prefersPieces(bytes);
-        } catch (Throwable failure) {
-            scope.failed(failure);
-            return false;
-        }
+        return scope.call(() -> reply.prefersPieces(bytes), false);
     }
 
     final void deliver(Pieces<?> pieces, Runnable delivery) {

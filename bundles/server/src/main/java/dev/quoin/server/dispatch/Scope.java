@@ -1,13 +1,13 @@
 package dev.quoin.server.dispatch;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,17 +75,19 @@ public final class Scope implements AutoCloseable {
 
     /** Runs a callback of the bundle; false if it threw. */
     boolean run(Runnable callback) {
-        try {
-            callback.run();
-            return true;
-        } catch (Throwable failure) {
+        return SafeCaller.run(callback::run, failures::accept);
+    }
+
+    /** Returns the answer of a callback of the bundle, or {@code ifFailed} if it threw. */
+    <T> T call(Supplier<T> callback, T ifFailed) {
+        return SafeCaller.call(callback::get, failure -> {
             failed(failure);
-            return false;
-        }
+            return ifFailed;
+        });
     }
 
     void failed(Throwable failure) {
-        failures.accept(printable(failure));
+        failures.accept(failure);
     }
 
     /** Ends all registrations, and refuses new ones. Requests in progress are still answered. */

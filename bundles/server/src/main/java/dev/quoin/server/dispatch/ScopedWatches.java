@@ -8,6 +8,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.access.Call;
 import dev.quoin.server.access.Call.Kind;
@@ -102,13 +103,11 @@ public final class ScopedWatches implements WatchRequests {
 
         @Override
         public boolean offer(long watchId, WatchEvents events) {
-            try {
-                return !over.get() && listener.offer(watchId, events);
-            } catch (Throwable failure) {
+            return SafeCaller.call(() -> !over.get() && listener.offer(watchId, events), failure -> {
                 scope.failed(failure);
                 endAfterFailure();
                 return false;
-            }
+            });
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.quoin.server.status;
 
 import dev.quoin.api.status.StatusSource;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.concurrent.CompletableFuture;
 
@@ -56,13 +57,10 @@ final class SourceRunner implements AutoCloseable {
     }
 
     private void call(CompletableFuture<Report> own) {
-        Report report;
-        try {
-            report = new Report(source.sections(), source.problems(), source.notes());
-        } catch (Throwable failure) {
-            // The message could quote a secret, and other members read the status.
-            report = problem("failed with " + failure.getClass().getName());
-        }
+        // The message of a failure could quote a secret, and other members read the status.
+        Report report = SafeCaller.call(
+                () -> new Report(source.sections(), source.problems(), source.notes()),
+                failure -> problem("failed with " + failure.getClass().getName()));
         synchronized (this) {
             last = report;
             running = false;

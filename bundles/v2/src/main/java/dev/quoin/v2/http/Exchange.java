@@ -6,6 +6,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.json.JsonOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -124,10 +125,10 @@ public final class Exchange {
         memory.retain();
         future.whenComplete((result, failure) -> {
             try {
-                step.accept(result, failure);
-            } catch (Throwable e) {
-                LOG.error("failed to answer a v2 request", e);
-                abort();
+                SafeCaller.run(() -> step.accept(result, failure), e -> {
+                    LOG.error("failed to answer a v2 request", e);
+                    abort();
+                });
             } finally {
                 memory.release();
             }

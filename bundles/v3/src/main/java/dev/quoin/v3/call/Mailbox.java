@@ -1,5 +1,6 @@
 package dev.quoin.v3.call;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -59,10 +60,6 @@ public final class Mailbox {
 
     /** Logs what a task throws. Otherwise the tasks of other calls behind it would be lost, or its timer would be canceled. */
     static void runLogged(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
-            LOG.atError().setCause(e).log("a task of a gRPC call failed");
-        }
+        SafeCaller.run(task::run, e -> LOG.atError().setCause(e).log("a task of a gRPC call failed"));
     }
 }

@@ -10,6 +10,7 @@ import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.calls.member.Statuses;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -77,15 +78,16 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
             end(Status.INTERNAL.withDescription("Half-closed without a request"));
         } else {
             memory.retain();
-            try {
-                begin(slot.require(requiresLeader), whole);
-            } catch (MemberException e) {
-                answered();
-                end(Statuses.of(e));
-            } catch (Throwable e) {
-                answered();
-                throw e;
-            }
+            SafeCaller.cleanUpOnFailure(() -> beginOrRefuse(whole), this::answered);
+        }
+    }
+
+    private void beginOrRefuse(Q whole) {
+        try {
+            begin(slot.require(requiresLeader), whole);
+        } catch (MemberException e) {
+            answered();
+            end(Statuses.of(e));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.trial.CallCounter;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.access.filter.FilterTable.Link;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.List;
@@ -157,17 +158,15 @@ public final class FilterChain implements AutoCloseable {
             }
             return;
         }
-        try {
-            passage.serve.run();
-        } catch (Throwable e) {
-            // This may be a filter's thread, where the API bundle that made the call cannot catch the exception.
+        // This may be a filter's thread, where the API bundle that made the call cannot catch the exception.
+        SafeCaller.run(passage.serve::run, e -> {
             LOG.atError()
                     .addKeyValue("method", passage.request.method())
                     .setCause(e)
                     .log("failed to serve a request");
             passage.reply.failed(
                     new MemberException(EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
-        }
+        });
     }
 
     void defer(Passage passage, String filter) {

@@ -1,12 +1,11 @@
 package dev.quoin.server.access.filter;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.trial.CallCounter;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -221,6 +220,22 @@ final class FilterRunner implements AutoCloseable {
         calls.count();
         calls.enter();
         try {
+            return SafeCaller.call(() -> decide(passage), failure -> {
+                counts.failed();
+                calls.failed(failure);
+                warn("a request filter failed; refused the request", failure);
+                String text = "etcdserver: request filter " + name + " failed; see the member's log";
+                return () -> refuse(passage, new MemberException(EtcdError.Code.INTERNAL, text));
+            });
+        } finally {
+            calls.leave();
+            // The request is served on this thread, and an interrupt would close the backend's files.
+            Thread.interrupted();
+        }
+    }
+
+    private Runnable decide(Passage passage) {
+        try {
             if (filter.defers(passage.request, Duration.ofMillis(passage.heldMillis))) {
                 return () -> passage.defer(this);
             }
@@ -234,17 +249,6 @@ final class FilterRunner implements AutoCloseable {
                 passage.refused = true;
                 refuse(passage, refusal);
             };
-        } catch (Throwable thrown) {
-            Throwable failure = printable(thrown);
-            counts.failed();
-            calls.failed(failure);
-            warn("a request filter failed; refused the request", failure);
-            String text = "etcdserver: request filter " + name + " failed; see the member's log";
-            return () -> refuse(passage, new MemberException(EtcdError.Code.INTERNAL, text));
-        } finally {
-            calls.leave();
-            // The request is served on this thread, and an interrupt would close the backend's files.
-            Thread.interrupted();
         }
     }
 

@@ -1,12 +1,11 @@
 package dev.quoin.server.access.login;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.trial.CallCounter;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.io.IOException;
 import java.time.Instant;
@@ -91,16 +90,14 @@ final class AuthenticatorRunner implements AutoCloseable {
         if (credentials == null) {
             return;
         }
-        Optional<Grant> grant;
-        try {
-            grant = check(call, credentials);
-        } catch (Throwable thrown) {
-            Throwable failure = printable(thrown);
+        SafeCaller.run(() -> answer(call, check(call, credentials)), failure -> {
             calls.failed(failure);
             warn("an authenticator failed", failure);
             fail(call, unavailable("failed; see the member's log"));
-            return;
-        }
+        });
+    }
+
+    private void answer(Call call, Optional<Grant> grant) {
         if (open.remove(call) != null) {
             call.answer.complete(grant);
         }
