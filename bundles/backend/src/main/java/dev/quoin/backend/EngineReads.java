@@ -1,12 +1,11 @@
 package dev.quoin.backend;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.checksum.RecordChecksum;
+import dev.quoin.backend.engine.EngineFaultException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single values from an engine. */
@@ -24,8 +23,8 @@ final class EngineReads {
         trial.enter();
         try {
             return get(engine, bucket, key, null);
-        } catch (Throwable e) {
-            trial.failed(printable(e));
+        } catch (BackendException e) {
+            trial.failed(EngineFaultException.unwrap(e));
             throw e;
         } finally {
             trial.leave();

@@ -41,7 +41,7 @@ public final class HeapEngine implements BackendFactory {
     volatile boolean closeFails;
     volatile Runnable beforeSnapshot = () -> {};
     volatile Runnable beforeSize = () -> {};
-    volatile Runnable afterClose = () -> {};
+    public volatile Runnable afterClose = () -> {};
     final AtomicInteger syncedBatches = new AtomicInteger();
     final AtomicInteger open = new AtomicInteger();
     final AtomicInteger batches = new AtomicInteger();

@@ -46,7 +46,7 @@ class WorkerFailureTest extends ThreeEngines {
         xodus.trouble = CarelessException::raise;
         assertThatThrownBy(() -> store.commit(Durability.SYNCED)).hasMessageContaining("CarelessException");
         xodus.afterClose = CarelessException::raise;
-        assertThatThrownBy(store::close).hasMessageContainingAll("closing storage engine", "CarelessException");
+        assertThatThrownBy(store::close).hasMessageContainingAll("storage engine xodus", "CarelessException");
     }
 
     @Test

@@ -148,7 +148,7 @@ final class CompactionQueue implements AutoCloseable {
             } else {
                 next.done.cancel(false);
             }
-        } catch (Throwable e) {
+        } catch (BackendException | RuntimeException | Error e) {
             lastFailed = true;
             if (stopping) {
                 next.done.cancel(false);
@@ -169,7 +169,7 @@ final class CompactionQueue implements AutoCloseable {
         }
         try {
             return OptionalInt.of(hashing.hash(next.revision, next.before, this::hasRead));
-        } catch (Exception e) {
+        } catch (BackendException | RuntimeException e) {
             if (stopping) {
                 throw e;
             }

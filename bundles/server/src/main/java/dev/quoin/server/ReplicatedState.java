@@ -13,6 +13,7 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.access.login.ExternalLogins;
 import dev.quoin.server.access.policy.AbsentAuthStore;
 import dev.quoin.server.access.policy.Authorizer;
@@ -67,12 +68,9 @@ record ReplicatedState(
         AuthStores installed = dependencies.auth();
         AuthStore auth =
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
-        try {
-            return open(booted, dependencies.keyValues(), options, auth, logins, flags.clientCertAuth(), checks);
-        } catch (IOException | RuntimeException | LinkageError e) {
-            auth.close();
-            throw e;
-        }
+        return SafeCaller.closeOnFailure(
+                auth::close,
+                () -> open(booted, dependencies.keyValues(), options, auth, logins, flags.clientCertAuth(), checks));
     }
 
     private static ReplicatedState open(

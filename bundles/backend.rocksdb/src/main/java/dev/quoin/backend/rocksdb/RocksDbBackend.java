@@ -7,6 +7,7 @@ import dev.quoin.api.backend.DirectoryLock;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,18 +53,11 @@ final class RocksDbBackend implements Backend {
 
     static RocksDbBackend open(Path directory, LogWrites writes) throws BackendException {
         DirectoryLock lock = lock(directory);
-        RocksDbBackend backend = null;
-        try {
+        RocksDbBackend backend = SafeCaller.closeOnFailure(lock, () -> {
             NativeLibrary.load(directory);
-            backend = new RocksDbBackend(directory, lock, openDatabase(directory), writes);
-            backend.load();
-        } catch (Throwable e) {
-            Backend opened = backend;
-            try (lock;
-                    opened) {
-                throw e;
-            }
-        }
+            RocksDbBackend opened = new RocksDbBackend(directory, lock, openDatabase(directory), writes);
+            return SafeCaller.closeOnFailure(opened, opened::load);
+        });
         log.atInfo()
                 .addKeyValue("version", RocksDB.rocksdbVersion().toString())
                 .addKeyValue("native-memory-bytes", SharedMemory.BYTES)
@@ -95,13 +89,14 @@ final class RocksDbBackend implements Backend {
         }
     }
 
-    private void load() throws BackendException {
+    private RocksDbBackend load() throws BackendException {
         guard.run("cannot open", () -> counter.verify(directory));
         try (RocksDbSnapshot state = snapshot()) {
             for (Bucket bucket : Bucket.values()) {
                 totals.put(bucket, state.totals(bucket));
             }
         }
+        return this;
     }
 
     @Override
@@ -129,7 +124,7 @@ final class RocksDbBackend implements Backend {
         }
         try {
             guard.run("cannot write to", action);
-        } catch (Throwable e) {
+        } catch (BackendException | RuntimeException | Error e) {
             failed = true;
             throw e;
         }

@@ -1,14 +1,14 @@
 package dev.quoin.backend.buffer;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
+import dev.quoin.backend.engine.EngineFaultException;
 import dev.quoin.backend.size.Sizes;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -70,8 +70,7 @@ public final class EngineWriter {
                         closeAll();
                     } catch (BackendException e) {
                         failure = e;
-                    } catch (Throwable thrown) {
-                        Throwable e = printable(thrown);
+                    } catch (RuntimeException | Error e) {
                         failure = new BackendException("closing storage engine " + engineName() + ": " + e, e);
                     }
                     // Before awaitEnd() returns, so that its caller can open the store again at once.
@@ -115,8 +114,7 @@ public final class EngineWriter {
             } catch (BackendException e) {
                 log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
                 queue.fail(e);
-            } catch (Throwable thrown) {
-                Throwable e = printable(thrown);
+            } catch (RuntimeException | Error e) {
                 // The engine may hold part of a batch: stop writing, but keep serving reads.
                 log.error("storage engine {} failed", engineName(), e);
                 queue.fail(new BackendException("storage engine " + engineName() + ": " + e, e));
@@ -129,12 +127,12 @@ public final class EngineWriter {
     private void performOrEndTrial(WriterWork work) throws BackendException {
         try {
             perform(work);
-        } catch (Throwable e) {
+        } catch (BackendException | RuntimeException e) {
             Trial running = trial;
             if (running == null || queue.failure() != null) {
                 throw e;
             }
-            Throwable cause = printable(e);
+            Throwable cause = EngineFaultException.unwrap(e);
             log.error("storage engine {} failed in its trial", engineName(), cause);
             running.calls().failed(cause);
             abandonTrial();
@@ -155,10 +153,8 @@ public final class EngineWriter {
                 running.calls().count();
                 running.former().backend.apply(new ChecksummedBatch(batch), durability);
             }
-        } catch (Throwable e) {
-            Throwable cause = printable(e);
-            queue.fail(new BackendException(
-                    "storage engine " + running.former().factory.name() + ": " + cause, cause));
+        } catch (BackendException e) {
+            queue.fail(e);
             throw e;
         }
     }
@@ -230,11 +226,8 @@ public final class EngineWriter {
     public void callAtBoundary(WriterWork.BoundaryTask task) throws BackendException {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         boolean willRun = queue.atBoundary(() -> {
-            try {
-                task.run();
+            if (SafeCaller.run(task::run, done::completeExceptionally)) {
                 done.complete(null);
-            } catch (Throwable e) {
-                done.completeExceptionally(printable(e));
             }
         });
         if (!willRun) {

@@ -1,7 +1,6 @@
 package dev.quoin.backend.buffer;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.backend.directory.OpenEngine;
 import java.util.HashSet;
 import java.util.Set;
@@ -71,8 +70,8 @@ final class RetiredEngines {
     private static void close(OpenEngine old) {
         try {
             old.backend.close();
-        } catch (Throwable e) {
-            log.warn("closing {}: {}", old.directory, printable(e).getMessage());
+        } catch (BackendException e) {
+            log.warn("closing {}: {}", old.directory, e.getMessage());
         }
     }
 }

@@ -33,23 +33,17 @@ public final class SpilledRecords {
         return "importing".getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Removes the records of an unfinished transaction, and then its marker. Closes the engine on failure. */
+    /** Removes the records of an unfinished transaction, and then its marker. */
     static void rollBack(Backend engine) throws BackendException {
-        try {
-            byte[] first = firstKey(engine);
-            if (first.length == 0) {
-                return;
-            }
-            log.info("rolling back a large transaction that was not stored completely; the log will repeat it");
-            for (List<byte[]> keys = keysFrom(engine, first); !keys.isEmpty(); keys = keysFrom(engine, first)) {
-                engine.apply(new Deletions(Bucket.KEY, keys), Durability.BUFFERED);
-            }
-            engine.apply(new Deletions(Bucket.LOCAL, List.of(marker())), Durability.SYNCED);
-        } catch (Throwable e) {
-            try (engine) {
-                throw e;
-            }
+        byte[] first = firstKey(engine);
+        if (first.length == 0) {
+            return;
         }
+        log.info("rolling back a large transaction that was not stored completely; the log will repeat it");
+        for (List<byte[]> keys = keysFrom(engine, first); !keys.isEmpty(); keys = keysFrom(engine, first)) {
+            engine.apply(new Deletions(Bucket.KEY, keys), Durability.BUFFERED);
+        }
+        engine.apply(new Deletions(Bucket.LOCAL, List.of(marker())), Durability.SYNCED);
     }
 
     private static byte[] firstKey(Backend engine) throws BackendException {

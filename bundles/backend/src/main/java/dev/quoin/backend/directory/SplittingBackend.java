@@ -27,17 +27,13 @@ final class SplittingBackend extends ForwardingBackend {
         this.split = split;
     }
 
-    /** Takes over an open engine, and closes it on failure. */
+    /** Takes over an open engine. */
     static Backend wrap(Backend engine) throws BackendException {
         if (engine.valueBytesMax() == Integer.MAX_VALUE) {
             return engine;
         }
         try (BackendSnapshot state = engine.snapshot()) {
             return new SplittingBackend(engine, SplitValue.all(state));
-        } catch (Throwable e) {
-            try (engine) {
-                throw e;
-            }
         }
     }
 

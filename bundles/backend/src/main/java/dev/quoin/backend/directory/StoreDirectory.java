@@ -1,11 +1,14 @@
 package dev.quoin.backend.directory;
 
+import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.backend.engine.GuardedBackend;
 import dev.quoin.backend.size.MeasuredBackend;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
@@ -138,9 +141,12 @@ public final class StoreDirectory {
         }
         checkReadable(path);
         try {
-            MeasuredBackend engine = MeasuredBackend.wrap(SplittingBackend.wrap(factory.open(path)));
-            SpilledRecords.rollBack(engine);
-            return new OpenEngine(factory, engine, directory);
+            Backend guarded = GuardedBackend.open(factory, path);
+            return SafeCaller.closeOnFailure(guarded, () -> {
+                MeasuredBackend engine = MeasuredBackend.wrap(SplittingBackend.wrap(guarded));
+                SpilledRecords.rollBack(engine);
+                return new OpenEngine(factory, engine, directory);
+            });
         } catch (BackendException e) {
             // A subclass states its reason. Engines throw the plain class for damage and for I/O errors alike.
             throw e.getClass() == BackendException.class

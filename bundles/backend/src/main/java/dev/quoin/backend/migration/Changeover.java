@@ -1,7 +1,5 @@
 package dev.quoin.backend.migration;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.backend.buffer.EngineWriter;
 import dev.quoin.backend.buffer.WriterWork;
@@ -110,9 +108,9 @@ final class Changeover {
             if (to != null) {
                 to.backend.close();
             }
-        } catch (Throwable e) {
+        } catch (BackendException e) {
             // Closing writes, so it fails on a full disk.
-            log.debug("closing {}", marker.directory(), printable(e));
+            log.debug("closing {}", marker.directory(), e);
         }
         removeCopy();
         writer.callAtBoundary(() -> writer.teeInto(null));

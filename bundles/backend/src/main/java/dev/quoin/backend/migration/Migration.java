@@ -1,7 +1,5 @@
 package dev.quoin.backend.migration;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Bucket;
@@ -132,8 +130,7 @@ public final class Migration implements StoreMove {
             return Step.CANCELED;
         } catch (BackendException e) {
             failure = e;
-        } catch (Throwable thrown) {
-            Throwable e = printable(thrown);
+        } catch (RuntimeException | Error e) {
             failure = new BackendException("backend migration failed: " + e, e);
         }
         return Step.FAILED;

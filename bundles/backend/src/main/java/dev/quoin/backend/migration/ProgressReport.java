@@ -2,6 +2,7 @@ package dev.quoin.backend.migration;
 
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveProgress.Step;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -96,13 +97,11 @@ final class ProgressReport {
         latest = at(nanos);
         if (due) {
             reportedNanos = nanos;
-            try {
-                listener.accept(latest);
-            } catch (Throwable e) {
+            SafeCaller.run(() -> listener.accept(latest), e -> {
                 // Its bundle may have been updated since it started the migration.
                 LOG.warn("the listener of a backend migration failed; continuing without it", e);
                 listener = progress -> {};
-            }
+            });
         }
     }
 

@@ -23,7 +23,7 @@ public final class MeasuredBackend extends ForwardingBackend {
         this.sizes = sizes;
     }
 
-    /** Takes over an open engine, and closes it on failure. */
+    /** Takes over an open engine. */
     public static MeasuredBackend wrap(Backend engine) throws BackendException {
         try (BackendSnapshot state = engine.snapshot()) {
             SizeRecord record = SizeRecord.of(state);
@@ -34,10 +34,6 @@ public final class MeasuredBackend extends ForwardingBackend {
                 }
             }
             return new MeasuredBackend(engine, record, new Sizes(inUse, Math.max(inUse, record.total)));
-        } catch (Throwable e) {
-            try (engine) {
-                throw e;
-            }
         }
     }
 

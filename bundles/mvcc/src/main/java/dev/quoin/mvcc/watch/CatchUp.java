@@ -129,7 +129,7 @@ final class CatchUp {
         List<Watcher> stuck = new ArrayList<>();
         try {
             serve(cohort, stuck);
-        } catch (Throwable e) {
+        } catch (BackendException | RuntimeException | Error e) {
             stuck.addAll(cohort.watchers());
             roundFailed(stuck, from, e);
         }
@@ -317,7 +317,7 @@ final class CatchUp {
             try {
                 long upTo = history.read(from, to, eventBatch);
                 return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
-            } catch (Exception e) {
+            } catch (BackendException | RuntimeException e) {
                 if (repeated && to == from) {
                     throw e;
                 }

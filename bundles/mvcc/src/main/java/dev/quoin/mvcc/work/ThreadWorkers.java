@@ -78,7 +78,7 @@ public final class ThreadWorkers implements Workers {
         private boolean runStep() {
             try {
                 return step.getAsBoolean();
-            } catch (Throwable e) {
+            } catch (RuntimeException | Error e) {
                 LOG.atError().addKeyValue("worker", name).setCause(e).log("a background task failed");
                 return false;
             }

@@ -13,6 +13,7 @@ import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.config.DataDirectory;
@@ -104,13 +105,7 @@ public final class StoragePlanner {
         String reason;
         try {
             StateStore store = backend.open(directory.snap());
-            try {
-                reason = defect(store, indexOf(newest));
-            } catch (IOException | RuntimeException | LinkageError e) {
-                try (store) {
-                    throw e;
-                }
-            }
+            reason = SafeCaller.closeOnFailure(store, () -> defect(store, indexOf(newest)));
             if (reason.isEmpty()) {
                 return new StoragePlan(Source.BACKEND, directory.backend(), newest, store, reason);
             }

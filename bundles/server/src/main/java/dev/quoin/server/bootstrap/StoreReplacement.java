@@ -9,6 +9,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.server.access.policy.AbsentAuthStore;
 import dev.quoin.server.apply.ConsistentIndex;
@@ -106,7 +107,7 @@ final class StoreReplacement {
                 : dependencies.images().readVerified(plan.file())) {
             accept(plan, image);
             StateStore next = dependencies.backend().openNext(directory.snap());
-            try {
+            return SafeCaller.closeOnFailure(next, () -> {
                 if (plan.source() == Source.ETCD_DATABASE) {
                     boolean scanned = options.integrity().scrub().bytesPerSecond() > 0;
                     if (scanned && next.durable() && checkpoints.isLargeWithoutDigest(plan.file())) {
@@ -117,11 +118,7 @@ final class StoreReplacement {
                 ImageImport.copy(image, next);
                 verify(next, image);
                 return new Built(next, null);
-            } catch (IOException | RuntimeException | LinkageError e) {
-                try (next) {
-                    throw e;
-                }
-            }
+            });
         }
     }
 
@@ -160,7 +157,7 @@ final class StoreReplacement {
             });
             linkCheckpoint(plan, image);
             return keyValues;
-        } catch (IOException | RuntimeException | LinkageError e) {
+        } catch (IOException | RuntimeException | Error e) {
             MvccStore abandoned = opened.get();
             try (abandoned) {
                 throw e;
@@ -207,14 +204,12 @@ final class StoreReplacement {
     private StateStore adopt(CopiedFiles files, long index) throws IOException, BootException {
         try {
             StateStore next = dependencies.backend().openNext(directory.snap(), files);
-            try (BackendSnapshot copied = next.pin()) {
-                ReceivedDatabases.check(copied, index);
-                return next;
-            } catch (IOException | RuntimeException | LinkageError e) {
-                try (next) {
-                    throw e;
+            return SafeCaller.closeOnFailure(next, () -> {
+                try (BackendSnapshot copied = next.pin()) {
+                    ReceivedDatabases.check(copied, index);
+                    return next;
                 }
-            }
+            });
         } catch (DamagedStoreException | CorruptRecordException e) {
             throw new BootException(files.directory() + " is damaged: " + e.getMessage() + HELP, e);
         }

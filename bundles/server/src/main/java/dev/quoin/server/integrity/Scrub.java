@@ -1,5 +1,6 @@
 package dev.quoin.server.integrity;
 
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
@@ -142,7 +143,7 @@ public final class Scrub implements Runnable {
             }
         } catch (CorruptRecordException | DamagedStoreException e) {
             found(String.valueOf(e.getMessage()));
-        } catch (Throwable e) {
+        } catch (BackendException | RuntimeException | Error e) {
             abort(e);
         } finally {
             running.set(false);

@@ -168,7 +168,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     loop.compact(index);
                 }
                 backlog.saving(false);
-            } catch (Throwable e) {
+            } catch (IOException | RuntimeException | Error e) {
                 saveFailed(snapshot, e);
             }
         });
@@ -331,7 +331,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     save(point, json, pinned, required, loop);
                 }
                 outcome.complete(true);
-            } catch (Throwable e) {
+            } catch (IOException | RuntimeException | Error e) {
                 outcome.completeExceptionally(e);
             } finally {
                 backlog.saving(false);

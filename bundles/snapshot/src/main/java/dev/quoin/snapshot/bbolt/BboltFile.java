@@ -39,7 +39,7 @@ public final class BboltFile implements StoredImage {
             BboltFile image = new BboltFile(file);
             image.readNames();
             return image;
-        } catch (Throwable e) {
+        } catch (IOException | RuntimeException | Error e) {
             file.close();
             throw e;
         }

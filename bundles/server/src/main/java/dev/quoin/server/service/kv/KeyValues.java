@@ -1,7 +1,5 @@
 package dev.quoin.server.service.kv;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
@@ -12,6 +10,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.CompactionResponse;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -180,14 +179,12 @@ public final class KeyValues {
                 responses.failed(request, reply, began, failure);
                 return;
             }
-            try {
-                read.run();
-            } catch (Throwable e) {
+            SafeCaller.run(read::run, e -> {
                 // This may be the Raft thread or the apply thread, whose failure stops the member.
-                LOG.atError().setCause(printable(e)).log("failed to serve a read");
+                LOG.atError().setCause(e).log("failed to serve a read");
                 reply.failed(new MemberException(
                         EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
-            }
+            });
         });
     }
 

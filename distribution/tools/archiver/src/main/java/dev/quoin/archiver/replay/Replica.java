@@ -58,7 +58,7 @@ public final class Replica implements AutoCloseable {
                     KeyValueStores.offline(clock),
                     new BucketAuthStores(clock),
                     new ReplicatedTrees(clock).create());
-        } catch (IOException | RuntimeException | LinkageError e) {
+        } catch (IOException | RuntimeException e) {
             store.close();
             throw e;
         }
