@@ -14,6 +14,7 @@ import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.migration.LoggedProgress;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.backend.migration.RateLimiter;
@@ -276,13 +277,13 @@ final class ActiveStore implements ActiveBackend {
         if (open == null) {
             throw notServing();
         }
-        BackendFactory target = offer.all().stream()
+        GuardedFactory target = offer.all().stream()
                 .filter(engine -> engine.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new MoveRefusedException(
                         Reason.NOT_INSTALLED,
                         "no storage engine " + name + " is installed; installed engines: "
-                                + offer.all().stream().map(BackendFactory::name).toList()));
+                                + offer.all().stream().map(GuardedFactory::name).toList()));
         if (open.engine().equals(name)) {
             throw new MoveRefusedException(Reason.ACTIVE_ALREADY, "the active backend is already " + name);
         }

@@ -10,7 +10,6 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.MoveRefusedException.Reason;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
-import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.buffer.BatchQueue;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.BufferedTxn;
@@ -20,10 +19,12 @@ import dev.quoin.backend.buffer.View;
 import dev.quoin.backend.buffer.WriteBuffer;
 import dev.quoin.backend.checksum.CheckedSnapshot;
 import dev.quoin.backend.checksum.ChecksummedFiles;
+import dev.quoin.backend.checksum.RecordChecksum;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.migration.FreeSpaceCheck;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.backend.migration.RateLimiter;
@@ -123,7 +124,7 @@ final class BufferedStore implements StateStore {
     /** Cancels a migration to an engine whose bundle is stopping. */
     void leaves(BackendFactory factory) {
         Migration current = moving.get();
-        if (current != null && current.target() == factory) {
+        if (current != null && current.target().plugin() == factory) {
             cancelMove("the engine's bundle is stopping");
         }
     }
@@ -186,13 +187,11 @@ final class BufferedStore implements StateStore {
                 }
             }
             if (view.engine().acquire()) {
-                CallCounter trial = writer.trialCalls();
                 try {
-                    return EngineReads.get(view.engine().stored(), bucket, key, trial);
+                    byte[] stored = view.engine().stored().get(bucket, key);
+                    return stored == null ? null : RecordChecksum.strip(bucket, key, stored);
                 } catch (BackendException e) {
-                    if (trial == null) {
-                        readFailed = true;
-                    }
+                    readFailed = true;
                     throw e;
                 } finally {
                     view.engine().release();
@@ -288,7 +287,7 @@ final class BufferedStore implements StateStore {
      * @param configured the configured engine to record in the marker; null to keep the recorded one
      */
     Migration move(
-            BackendFactory target, @Nullable String configured, Migration.Trial trial, Consumer<MoveProgress> listener)
+            GuardedFactory target, @Nullable String configured, Migration.Trial trial, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         Migration move = prepare(target, configured, trial, listener);
         log.info("migrating the backend from {} to {}", move.from(), move.to());
@@ -297,7 +296,7 @@ final class BufferedStore implements StateStore {
     }
 
     private Migration prepare(
-            BackendFactory target, @Nullable String configured, Migration.Trial trial, Consumer<MoveProgress> listener)
+            GuardedFactory target, @Nullable String configured, Migration.Trial trial, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         BackendException broken = failure();
         if (closed.get() || broken != null) {

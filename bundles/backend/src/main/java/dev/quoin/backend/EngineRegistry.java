@@ -4,6 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.backend.checksum.ChecksummedFiles;
+import dev.quoin.backend.engine.GuardedFactory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,8 @@ final class EngineRegistry {
     /** The default engine, if it is installed. */
     static final String PREFERRED = "xodus";
 
-    private final Map<String, BackendFactory> factories = new TreeMap<>();
-    private final Set<BackendFactory> retired = new HashSet<>();
+    private final Map<String, GuardedFactory> factories = new TreeMap<>();
+    private final Set<GuardedFactory> retired = new HashSet<>();
 
     /** The names that {@link #named} did not find. */
     private final Set<String> missed = new HashSet<>();
@@ -34,20 +35,27 @@ final class EngineRegistry {
         this.added = added;
     }
 
+    /** Adds an engine that needs no examination. */
+    void add(BackendFactory plugin) {
+        register(GuardedFactory.trusted(plugin));
+    }
+
     /** Adds an engine, and returns whether {@link #named} has failed to find it before. */
-    synchronized boolean add(BackendFactory factory) {
+    synchronized boolean register(GuardedFactory factory) {
         factories.put(factory.name(), factory);
         return missed.remove(factory.name());
     }
 
     /** Marks an engine whose bundle is stopping. Until it is removed it can still be opened, but is no longer listed. */
-    synchronized void retire(BackendFactory factory) {
-        retired.add(factory);
+    synchronized void retire(BackendFactory plugin) {
+        factories.values().stream()
+                .filter(factory -> factory.plugin() == plugin)
+                .forEach(retired::add);
     }
 
-    synchronized void remove(BackendFactory factory) {
-        factories.remove(factory.name(), factory);
-        retired.remove(factory);
+    synchronized void remove(BackendFactory plugin) {
+        factories.values().removeIf(factory -> factory.plugin() == plugin);
+        retired.removeIf(factory -> factory.plugin() == plugin);
     }
 
     /** Whether there is no engine other than retired ones. */
@@ -57,21 +65,21 @@ final class EngineRegistry {
 
     /** Whether an engine is registered and not retired. */
     synchronized boolean has(String name) {
-        BackendFactory factory = factories.get(name);
+        GuardedFactory factory = factories.get(name);
         return factory != null && !retired.contains(factory);
     }
 
     /** The engines that are not retired, ordered by name. */
-    synchronized List<BackendFactory> all() {
+    synchronized List<GuardedFactory> all() {
         return factories.values().stream()
                 .filter(factory -> !retired.contains(factory))
                 .toList();
     }
 
-    synchronized BackendFactory named(String name) throws BackendException {
-        BackendFactory factory = factories.get(name);
+    synchronized GuardedFactory named(String name) throws BackendException {
+        GuardedFactory factory = factories.get(name);
         if (factory == null && added != null) {
-            return added.load(name);
+            return GuardedFactory.trusted(added.load(name));
         }
         if (factory == null) {
             missed.add(name);
@@ -83,8 +91,8 @@ final class EngineRegistry {
     }
 
     /** The engine that reads a {@link ChecksummedFiles} format. */
-    synchronized BackendFactory ofFormat(String format) throws BackendException {
-        for (BackendFactory factory : factories.values()) {
+    synchronized GuardedFactory ofFormat(String format) throws BackendException {
+        for (GuardedFactory factory : factories.values()) {
             String own = factory.fileFormat();
             if (own != null && ChecksummedFiles.format(own).equals(format)) {
                 return factory;
@@ -95,12 +103,12 @@ final class EngineRegistry {
     }
 
     /** The engine for a directory without a marker. */
-    synchronized BackendFactory choose(String configured) throws BackendException {
+    synchronized GuardedFactory choose(String configured) throws BackendException {
         if (!configured.isEmpty()) {
             return named(configured);
         }
         if (factories.isEmpty() && added != null) {
-            return added.load("");
+            return GuardedFactory.trusted(added.load(""));
         }
         if (factories.size() > 1 && !factories.containsKey(PREFERRED)) {
             throw new BackendException(

@@ -1,8 +1,10 @@
 package dev.quoin.backend;
 
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.backend.engine.GuardedFactory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -19,8 +21,9 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.Version;
 
-/** Inspects the installed bundles to find out whether a storage engine has yet to be registered. */
+/** Inspects the installed bundles to find out whether a storage engine has yet to be registered, and whose it is. */
 final class InstalledEngines {
     private static final String FACTORY = BackendFactory.class.getName();
     private static final Pattern PROVIDED =
@@ -30,6 +33,9 @@ final class InstalledEngines {
 
     /** Results of {@link #describesEngine}, by bundle ID and modification time. */
     private final Map<List<Long>, Boolean> described = new ConcurrentHashMap<>();
+
+    /** The class with which each engine was first registered. An update of its bundle or of its library gives it another. */
+    private final Map<String, WeakReference<Class<?>>> firstClasses = new ConcurrentHashMap<>();
 
     InstalledEngines(BundleContext context) {
         this.context = context;
@@ -43,10 +49,29 @@ final class InstalledEngines {
      * @param named whether the marker or the configuration names a missing engine; then it is also worth waiting for
      *     activators, which do not declare what they register
      */
-    boolean awaited(List<BackendFactory> offered, boolean named) {
+    boolean awaited(List<GuardedFactory> offered, boolean named) {
         Set<Bundle> came = new HashSet<>();
-        offered.forEach(factory -> came.add(FrameworkUtil.getBundle(factory.getClass())));
+        offered.forEach(
+                factory -> came.add(FrameworkUtil.getBundle(factory.plugin().getClass())));
         return Arrays.stream(context.getBundles()).anyMatch(bundle -> !came.contains(bundle) && mayHold(bundle, named));
+    }
+
+    /** Returns whether an engine is one of this release, whose build has tested it, and has not been updated since the start. */
+    boolean isShipped(GuardedFactory engine) {
+        Class<?> type = engine.plugin().getClass();
+        Bundle bundle = FrameworkUtil.getBundle(type);
+        return firstClasses
+                                .computeIfAbsent(engine.name(), name -> new WeakReference<>(type))
+                                .get()
+                        == type
+                && type.getName().startsWith(getClass().getPackageName() + ".")
+                && (bundle == null || release(bundle).equals(release(context.getBundle())));
+    }
+
+    /** Leaves out the qualifier, which may be the time at which the bundle was built. */
+    private static List<Integer> release(Bundle bundle) {
+        Version version = bundle.getVersion();
+        return List.of(version.getMajor(), version.getMinor(), version.getMicro());
     }
 
     private boolean mayHold(Bundle bundle, boolean named) {

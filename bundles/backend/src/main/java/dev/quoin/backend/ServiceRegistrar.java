@@ -6,6 +6,7 @@ import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Backends;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleListener;
@@ -50,8 +51,12 @@ final class ServiceRegistrar {
         update();
     }
 
-    void add(BackendFactory factory) {
-        if (offer.add(factory) && active.current() == null) {
+    void add(BackendFactory plugin) {
+        GuardedFactory factory = new GuardedFactory(plugin);
+        if (installed.isShipped(factory)) {
+            factory.trust();
+        }
+        if (offer.register(factory) && active.current() == null) {
             log.info("storage engine {} is available; restarting the member", factory.name());
             end();
         }

@@ -1,12 +1,12 @@
 package dev.quoin.backend;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.CopiedFiles;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +31,11 @@ final class StoreOpener {
     }
 
     /** The engine that {@link #open()} opens, or that the store migrates to once the member serves. */
-    BackendFactory target() throws BackendException {
+    GuardedFactory target() throws BackendException {
         return target(directory.marker());
     }
 
-    private BackendFactory target(@Nullable Marker marker) throws BackendException {
+    private GuardedFactory target(@Nullable Marker marker) throws BackendException {
         if (marker == null) {
             return offer.choose(configured);
         }
@@ -70,14 +70,14 @@ final class StoreOpener {
     OpenEngine open() throws BackendException {
         directory.create();
         Marker marker = directory.marker();
-        BackendFactory target = target(marker);
+        GuardedFactory target = target(marker);
         if (marker == null) {
             if (directory.markerLost()) {
                 throw new DamagedStoreException("the backend marker is missing");
             }
             return fresh(target);
         }
-        BackendFactory active = offer.named(marker.engine());
+        GuardedFactory active = offer.named(marker.engine());
         if (active.durable() && !directory.holds(marker)) {
             throw new DamagedStoreException("the backend marker names " + marker.directory() + ", which is missing");
         }
@@ -91,7 +91,7 @@ final class StoreOpener {
     }
 
     /** The marker is prepared first, so that a crash does not leave what looks like a store whose marker was lost. */
-    private OpenEngine fresh(BackendFactory factory) throws BackendException {
+    private OpenEngine fresh(GuardedFactory factory) throws BackendException {
         String name = factory.name() + "-" + Marker.FIRST_GENERATION;
         directory.removeLeftovers(null);
         directory.write(new Marker(name, configured));
@@ -123,7 +123,7 @@ final class StoreOpener {
     OpenEngine openNext(@Nullable CopiedFiles files) throws BackendException {
         directory.create();
         Marker marker = directory.intactMarker();
-        BackendFactory factory;
+        GuardedFactory factory;
         if (files != null) {
             factory = offer.ofFormat(files.format());
         } else {

@@ -22,18 +22,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A new engine serves while the old one stays complete. */
+/** A new engine takes every write while the old one serves. */
 class EngineTrialTest extends ThreeEngines {
     private final ActiveStore active = active(new LocalDisk(), "");
 
     private Migration onTrial(StateStore store) throws Exception {
         Transactions.append(store, 1);
-        Migration move = active.switchTo("other", null, Migration.Trial.of(Duration.ofHours(1)), progress -> {});
-        await().until(() -> store.engine().equals("other"));
+        Migration.Trial trial = Migration.Trial.of(Duration.ofHours(1));
+        Migration move = active.switchTo("other", null, trial, progress -> {});
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
+            Transactions.put(store, "v");
+            store.commit(Durability.BUFFERED);
+            return trial.calls().requests() > 0;
+        });
         Transactions.append(store, 2);
-        int syncs = xodus.syncs.get();
         store.commit(Durability.SYNCED);
-        assertThat(xodus.syncs.get()).isGreaterThan(syncs);
+        assertThat(other.stored(root.resolve("backend/other-2")).count(Bucket.KEY))
+                .isEqualTo(2);
         assertThat(root.resolve("backend/active")).content().contains("xodus-1");
         return move;
     }
@@ -80,14 +85,15 @@ class EngineTrialTest extends ThreeEngines {
     }
 
     @Test
-    void aCopyThatIsStillReadIsNotOverwritten() throws Exception {
+    void noReaderSeesTheCopyOrKeepsItOpen() throws Exception {
         try (StateStore store = active.open(root)) {
             Migration move = onTrial(store);
+            other.damage(root.resolve("backend/other-2"), Bucket.KEY, Transactions.revision(1));
+            assertThat(Transactions.lastOf(store)).isEqualTo(2);
             try (BackendSnapshot pinned = store.pin()) {
                 move.cancel();
                 assertThatThrownBy(move::await).isInstanceOf(MoveCanceledException.class);
-                assertThatThrownBy(active.switchTo("other", null, progress -> {})::await)
-                        .hasMessageContaining("still open");
+                assertThat(other.open).hasValue(0);
                 assertThat(pinned.count(Bucket.KEY)).isEqualTo(2);
             }
         }

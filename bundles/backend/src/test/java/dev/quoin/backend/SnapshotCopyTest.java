@@ -21,13 +21,7 @@ class SnapshotCopyTest {
     private static final int PAIRS = 64;
     private static final int VALUE_BYTES = 1 << 10;
 
-    private static final SnapshotCopy.Progress IGNORED = new SnapshotCopy.Progress() {
-        @Override
-        public void copied(long keys, long bytes) {}
-
-        @Override
-        public void checked(long keys) {}
-    };
+    private static final SnapshotCopy.Progress IGNORED = (keys, bytes) -> {};
 
     @TempDir
     Path directory;
@@ -56,7 +50,7 @@ class SnapshotCopyTest {
                 }
             };
             try (BackendSnapshot all = from.snapshot()) {
-                assertThatThrownBy(() -> new SnapshotCopy(IGNORED).copy(all, to))
+                assertThatThrownBy(() -> new SnapshotCopy(IGNORED).copy(all, to).verify(to, records -> {}))
                         .isInstanceOf(BackendException.class)
                         .hasMessageContaining("the copy differs from the store");
             }

@@ -17,6 +17,7 @@ import dev.quoin.backend.buffer.EngineWriter;
 import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.itests.support.CarelessException;
 import java.lang.reflect.Proxy;
@@ -91,7 +92,7 @@ class WorkerFailureTest extends ThreeEngines {
 
     @Test
     void theWriterEndsAlthoughItsLastTaskThrows() throws Exception {
-        OpenEngine engine = new StoreDirectory(new LocalDisk(), root).open(xodus, "xodus-1");
+        OpenEngine engine = new StoreDirectory(new LocalDisk(), root).open(GuardedFactory.trusted(xodus), "xodus-1");
         BatchQueue queue = new BatchQueue(Batching.of(3_600_000, 20), engine.snapshot());
         EngineWriter writer = new EngineWriter(queue, engine, new StoreMeters(Meters.NONE));
         writer.start(WorkerFailureTest::fail);

@@ -65,8 +65,7 @@ final class BackendMigrations {
         return carry(
                 operation,
                 listener -> backends.switchTo(engine, trial, calls, progress -> {
-                    if (progress.step() == MoveProgress.Step.CATCH_UP
-                            && tracker.engine().equals(engine)) {
+                    if (progress.step() == MoveProgress.Step.CHECK && progress.millisLeft() < 0) {
                         operation.now("trying the new engine", Step.Amount.NONE);
                     } else {
                         listener.accept(progress);

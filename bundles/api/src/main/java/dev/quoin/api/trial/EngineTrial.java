@@ -11,10 +11,10 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface EngineTrial {
     /**
-     * Switches the storage engine with a trial. During the trial the new engine serves, while the old one takes every write too and
-     * remains the one that a restart opens. There is no trial unless both engines are durable.
+     * Switches the storage engine with a trial. During the trial the old engine serves, and the new one takes every write too.
+     * The progress shows the trial as the step {@code CHECK} without an estimate.
      *
-     * @param calls counts the new engine's reads and batches during the trial
+     * @param calls counts the new engine's batches and failures during the trial
      */
     StoreMove switchTo(String engine, Duration trial, CallCounter calls, Consumer<MoveProgress> progress)
             throws MoveRefusedException;

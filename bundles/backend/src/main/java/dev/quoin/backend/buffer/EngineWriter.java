@@ -1,19 +1,16 @@
 package dev.quoin.backend.buffer;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Durability;
-import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
-import dev.quoin.backend.engine.EngineFaultException;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.size.Sizes;
 import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,16 +37,9 @@ public final class EngineWriter {
     private @Nullable Consumer<WriteBuffer> tee;
     private final RetiredEngines retired = new RetiredEngines();
 
-    /** The directories of the retired engines that are not closed and removed yet. */
-    private final Set<String> retiring = ConcurrentHashMap.newKeySet();
-
-    /** While an engine is on trial, the one before it takes every write too. */
-    private record Trial(OpenEngine former, CallCounter calls) {}
-
-    private volatile @Nullable Trial trial;
     private volatile long sizeOnDisk;
     private volatile Sizes sizes;
-    private volatile BackendFactory factory;
+    private volatile GuardedFactory factory;
 
     public EngineWriter(BatchQueue queue, OpenEngine engine, StoreMeters meters) {
         this.queue = queue;
@@ -102,7 +92,7 @@ public final class EngineWriter {
     }
 
     /** The engine that is written now. Any thread. */
-    public BackendFactory factory() {
+    public GuardedFactory factory() {
         return factory;
     }
 
@@ -110,7 +100,7 @@ public final class EngineWriter {
         WriterWork work = queue.next();
         while (!(work instanceof WriterWork.Stop)) {
             try {
-                performOrEndTrial(work);
+                perform(work);
             } catch (BackendException e) {
                 log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
                 queue.fail(e);
@@ -123,49 +113,12 @@ public final class EngineWriter {
         }
     }
 
-    /** The former engine is written last, so after a failure of the new one it can do the same work. */
-    private void performOrEndTrial(WriterWork work) throws BackendException {
-        try {
-            perform(work);
-        } catch (BackendException | RuntimeException e) {
-            Trial running = trial;
-            if (running == null || queue.failure() != null) {
-                throw e;
-            }
-            Throwable cause = EngineFaultException.unwrap(e);
-            log.error("storage engine {} failed in its trial", engineName(), cause);
-            running.calls().failed(cause);
-            abandonTrial();
-            perform(work);
-        }
-    }
-
-    /** Repeats a write on the former engine during a trial. A null batch stands for a sync. */
-    private void mirror(@Nullable WriteBuffer batch, Durability durability) throws BackendException {
-        Trial running = trial;
-        if (running == null) {
-            return;
-        }
-        try {
-            if (batch == null) {
-                running.former().backend.sync();
-            } else {
-                running.calls().count();
-                running.former().backend.apply(new ChecksummedBatch(batch), durability);
-            }
-        } catch (BackendException e) {
-            queue.fail(e);
-            throw e;
-        }
-    }
-
     private void perform(WriterWork work) throws BackendException {
         if (work instanceof WriterWork.Apply apply) {
             apply(apply.batch());
         } else if (work instanceof WriterWork.Sync sync) {
             long begun = System.nanoTime();
             engine.backend.sync();
-            mirror(null, Durability.SYNCED);
             syncedNanos = System.nanoTime();
             meters.committed(syncedNanos - begun);
             queue.synced(sync.number());
@@ -191,9 +144,7 @@ public final class EngineWriter {
             copying.accept(batch);
         }
         measure();
-        SharedSnapshot newest = engine.snapshot();
-        mirror(batch, sync ? Durability.SYNCED : Durability.BUFFERED);
-        queue.applied(newest);
+        queue.applied(engine.snapshot());
     }
 
     /** Reads the engine's sizes again. */
@@ -236,15 +187,14 @@ public final class EngineWriter {
         Completion.await(done);
     }
 
-    /** Returns the counter for the calls of an engine that is on trial, or null. Any thread. */
-    public @Nullable CallCounter trialCalls() {
-        Trial running = trial;
-        return running == null ? null : running.calls();
-    }
-
-    /** Returns whether a retired engine still uses this directory. Any thread. */
-    public boolean isRetiring(String directory) {
-        return retiring.contains(directory);
+    /** Returns a snapshot that the caller releases, and hands every later batch to {@code copying}. */
+    public SharedSnapshot pinAndTee(Consumer<WriteBuffer> copying) throws BackendException {
+        AtomicReference<@Nullable SharedSnapshot> pinned = new AtomicReference<>();
+        callAtBoundary(() -> {
+            tee = copying;
+            pinned.set(engine.snapshot());
+        });
+        return Objects.requireNonNull(pinned.get());
     }
 
     // ---- for tasks of callAtBoundary()
@@ -258,13 +208,7 @@ public final class EngineWriter {
         tee = copying;
     }
 
-    /** Switches to an engine that holds the same state, of which {@code newest} is a snapshot. */
-    public void flipTo(OpenEngine target, SharedSnapshot newest) {
-        flipTo(target, newest, sizeOnDisk);
-        measure();
-    }
-
-    /** Switches in the same way, but without calling the engine's code. */
+    /** Switches to an engine that holds the same state, of which {@code newest} is a snapshot. It does not call that engine. */
     public void flipTo(OpenEngine target, SharedSnapshot newest, long targetSizeOnDisk) {
         engine = target;
         factory = target.factory;
@@ -274,38 +218,8 @@ public final class EngineWriter {
         sizes = target.backend.sizes();
     }
 
-    /** Switches to an engine that holds the same state, and keeps the present one up to date. */
-    public void beginTrial(OpenEngine target, CallCounter calls) throws BackendException {
-        trial = new Trial(engine, calls);
-        flipTo(target, target.snapshot());
-    }
-
-    /** Stops writing to the former engine, and returns it. */
-    public OpenEngine passTrial() {
-        OpenEngine former = Objects.requireNonNull(trial).former();
-        trial = null;
-        return former;
-    }
-
-    /** Switches back to the former engine, unless the trial has ended. */
-    public void abandonTrial() throws BackendException {
-        if (trial != null) {
-            engine = passTrial();
-            try {
-                flipTo(engine, engine.snapshot());
-            } catch (BackendException e) {
-                queue.fail(e);
-                throw e;
-            }
-        }
-    }
-
     /** Closes an engine that is no longer written when its last reader has gone, or when the store is closed. */
     public void retire(OpenEngine old, Runnable whenClosed) {
-        retiring.add(old.directory);
-        retired.add(old, () -> {
-            whenClosed.run();
-            retiring.remove(old.directory);
-        });
+        retired.add(old, whenClosed);
     }
 }

@@ -1,7 +1,7 @@
 package dev.quoin.backend.directory;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.size.MeasuredBackend;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class OpenEngine {
 
-    public final BackendFactory factory;
+    public final GuardedFactory factory;
     public final MeasuredBackend backend;
     public final String directory;
 
     private final AtomicInteger holders = new AtomicInteger(1);
     private volatile Runnable whenUnused = () -> {};
 
-    public OpenEngine(BackendFactory factory, MeasuredBackend backend, String directory) {
+    public OpenEngine(GuardedFactory factory, MeasuredBackend backend, String directory) {
         this.factory = factory;
         this.backend = backend;
         this.directory = directory;

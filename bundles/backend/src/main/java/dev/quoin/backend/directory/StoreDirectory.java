@@ -2,11 +2,11 @@ package dev.quoin.backend.directory;
 
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.backend.engine.GuardedBackend;
+import dev.quoin.backend.engine.Examination;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.size.MeasuredBackend;
 import dev.quoin.gocompat.errors.SafeCaller;
 import java.io.IOException;
@@ -16,13 +16,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code member/snap/backend}: the marker and the directories of the stores. */
 public final class StoreDirectory {
 
+    private static final Logger log = LoggerFactory.getLogger(StoreDirectory.class);
+
     public static final String FOLDER = "backend";
     static final String MARKER = "active";
     private static final String NEW_MARKER = "active.tmp";
+    private static final String SCRATCH = "examination";
     private static final String STORE_NAME = ".+-[0-9]+";
 
     /** A marker is four short lines; a longer file is damaged. */
@@ -134,17 +139,50 @@ public final class StoreDirectory {
     }
 
     /** Opens an engine in a directory that is not open yet, and creates the directory if it is missing. */
-    public OpenEngine open(BackendFactory factory, String directory) throws BackendException {
+    public OpenEngine open(GuardedFactory factory, String directory) throws BackendException {
+        if (!factory.isTrusted() && !hasRoomToExamine()) {
+            // A member on a full disk must start, so that its store can be compacted.
+            log.warn("the disk is too full to examine the storage engine {}; using it as it is", factory.name());
+        } else {
+            examine(factory);
+        }
+        return open(factory, directory, true);
+    }
+
+    /** Examines an engine unless it is trusted, which it is once it has passed. */
+    public void examine(GuardedFactory factory) throws BackendException {
+        if (!factory.isTrusted()) {
+            Examination.run(factory, disk, path(SCRATCH));
+            factory.trust();
+        }
+    }
+
+    private boolean hasRoomToExamine() {
+        try {
+            return disk.usableBytes(root) >= Examination.DISK_BYTES;
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    /** Opens a closed copy of the store again. It keeps the spilled records of a transaction, whose other batches will follow. */
+    public OpenEngine reopen(OpenEngine closed) throws BackendException {
+        return open(closed.factory, closed.directory, false);
+    }
+
+    private OpenEngine open(GuardedFactory factory, String directory, boolean rollBack) throws BackendException {
         Path path = path(directory);
         if (factory.durable() && !disk.exists(path)) {
             make(path);
         }
         checkReadable(path);
         try {
-            Backend guarded = GuardedBackend.open(factory, path);
+            Backend guarded = factory.open(path);
             return SafeCaller.closeOnFailure(guarded, () -> {
                 MeasuredBackend engine = MeasuredBackend.wrap(SplittingBackend.wrap(guarded));
-                SpilledRecords.rollBack(engine);
+                if (rollBack) {
+                    SpilledRecords.rollBack(engine);
+                }
                 return new OpenEngine(factory, engine, directory);
             });
         } catch (BackendException e) {

@@ -2,28 +2,13 @@ package dev.quoin.backend.engine;
 
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.WriteBatch;
-import java.nio.file.Path;
 import java.util.Objects;
 
 /** An engine's open store, which throws only Quoin's exceptions. So do its snapshots and their cursors. */
-public final class GuardedBackend implements Backend {
-
-    private final EngineCalls calls;
-    private final Backend engine;
-
-    private GuardedBackend(EngineCalls calls, Backend engine) {
-        this.calls = calls;
-        this.engine = engine;
-    }
-
-    public static Backend open(BackendFactory factory, Path directory) throws BackendException {
-        EngineCalls calls = new EngineCalls(factory.name());
-        return calls.call(() -> new GuardedBackend(calls, Objects.requireNonNull(factory.open(directory))));
-    }
+record GuardedBackend(EngineCalls calls, Backend engine) implements Backend {
 
     @Override
     public void apply(WriteBatch batch, Durability durability) throws BackendException {

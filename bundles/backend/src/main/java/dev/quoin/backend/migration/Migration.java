@@ -1,7 +1,7 @@
 package dev.quoin.backend.migration;
 
+import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.MoveCanceledException;
 import dev.quoin.api.backend.MoveProgress;
@@ -11,11 +11,12 @@ import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.buffer.BatchQueue;
 import dev.quoin.backend.buffer.EngineWriter;
+import dev.quoin.backend.buffer.WriteBuffer;
 import dev.quoin.backend.buffer.WriterWork;
 import dev.quoin.backend.directory.Marker;
-import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the store to a new directory, on the same engine or another, while it serves. It pins a snapshot, queues every later
- * batch in a {@link TeeQueue}, copies and verifies the snapshot, replays the batches, and switches during one short pause of
+ * batch in a {@link TeeQueue}, copies the snapshot, reads the copy back, replays the batches, and switches during one short pause of
  * the writer thread. Transactions continue throughout. A crash leaves the old directory valid before the marker's rename and
  * the new one after it; a failure before the rename leaves the store as it was.
  */
@@ -51,7 +52,7 @@ public final class Migration implements StoreMove {
 
     private final Dependencies dependencies;
     private final String from;
-    private final BackendFactory target;
+    private final GuardedFactory target;
     private final @Nullable String configured;
     private final Trial trial;
     private final ProgressReport report;
@@ -69,7 +70,7 @@ public final class Migration implements StoreMove {
         void flip(WriterWork.BoundaryTask flip) throws BackendException;
     }
 
-    /** The time for which the copy serves before the old store is given up, and the counter of its calls in that time. */
+    /** The time for which the copy takes the store's writes before it is compared, and the counter of those batches. */
     public record Trial(Duration time, CallCounter calls) {
         public static Trial of(Duration time) {
             return new Trial(time, new CallCounter(CallCounter.Kind.ENGINE, ""));
@@ -91,7 +92,7 @@ public final class Migration implements StoreMove {
      */
     public Migration(
             Dependencies dependencies,
-            BackendFactory target,
+            GuardedFactory target,
             @Nullable String configured,
             Trial trial,
             Consumer<MoveProgress> listener) {
@@ -194,7 +195,7 @@ public final class Migration implements StoreMove {
         return true;
     }
 
-    public BackendFactory target() {
+    public GuardedFactory target() {
         return target;
     }
 
@@ -238,6 +239,10 @@ public final class Migration implements StoreMove {
         }
     }
 
+    private boolean changesEngine() {
+        return !target.name().equals(from);
+    }
+
     private void move() throws BackendException {
         if (!target.durable() && dependencies.writer().factory().durable()) {
             report.step(Step.CHECKPOINT);
@@ -250,14 +255,16 @@ public final class Migration implements StoreMove {
                 return fate.get() != Fate.CANCELED;
             });
         }
-        if (target.name().equals(from)) {
+        if (!changesEngine()) {
             awaitCompaction();
         }
         checkGoingOn();
         // Deletions that are still buffered would otherwise be copied first and deleted afterwards.
         dependencies.queue().flush(false);
         EngineWriter writer = dependencies.writer();
-        if (!target.name().equals(from)) {
+        if (changesEngine()) {
+            // Unlike a start, a switch can wait for a disk that has room for this.
+            dependencies.directory().examine(target);
             moveToNextDirectory();
             return;
         }
@@ -275,64 +282,84 @@ public final class Migration implements StoreMove {
             throw new BackendException("the backend marker is missing");
         }
         String name = marker.next(target.name());
-        if (dependencies.writer().isRetiring(name)) {
-            throw new BackendException(
-                    "the copy of an earlier attempt is still open; try again, or restart the member");
-        }
-        Changeover changeover = new Changeover(
-                dependencies, trial, new Marker(name, configured == null ? marker.configured() : configured));
+        Changeover changeover =
+                new Changeover(dependencies, new Marker(name, configured == null ? marker.configured() : configured));
         // Something may be left of an attempt that failed.
         directory.remove(name);
-        OpenEngine opened = null;
         boolean flipped = false;
         try (TeeQueue tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX)) {
-            opened = directory.open(target, name);
-            move(opened, changeover, tee);
+            move(changeover, tee);
             flipped = true;
         } finally {
             if (!flipped) {
-                changeover.giveUp(opened);
+                changeover.giveUp();
             }
         }
     }
 
-    private void move(OpenEngine to, Changeover changeover, TeeQueue tee) throws BackendException {
-        EngineWriter writer = dependencies.writer();
-        AtomicReference<@Nullable SharedSnapshot> pinned = new AtomicReference<>();
-        writer.callAtBoundary(() -> {
-            pinned.set(writer.engine().snapshot());
-            // A copier that hangs in the new engine never notices a cancellation, and its queue must not fill the disk.
-            writer.teeInto(batch -> {
-                if (fate.get() != Fate.CANCELED) {
-                    tee.add(batch);
-                }
-            });
+    private void move(Changeover changeover, TeeQueue tee) throws BackendException {
+        Backend to = changeover.open(target);
+        // A copier that hangs in the new engine never notices a cancellation, and its queue must not fill the disk.
+        Consumer<WriteBuffer> queueing = batch -> {
+            if (fate.get() != Fate.CANCELED) {
+                tee.add(batch);
+            }
+        };
+        Digest expected = copy(to, tee, queueing);
+        if (!trial.time().isZero()) {
+            expected = tryCopy(to, tee, queueing);
+        }
+        report.checking();
+        if (changesEngine() && target.durable()) {
+            to = changeover.reopen();
+        }
+        expected.verify(to, records -> {
+            report.checked(records);
+            betweenPieces(tee, 0);
         });
-        SharedSnapshot copied = pinned.get();
-        if (copied == null) {
-            throw new IllegalStateException("no snapshot");
-        }
-        try {
-            report.copying(pairs(copied));
-            new SnapshotCopy(new CopyProgress(tee)).copy(copied.stored(), to.backend);
-        } finally {
-            copied.release();
-        }
         report.catchingUp(tee.size());
-        CatchUp written = new CatchUp(tee, to.backend);
+        CatchUp written = new CatchUp(tee, to, changesEngine());
         written.run(batches -> {
             report.behind(batches);
             betweenPieces(tee, 0);
         });
-        changeover.tryCopy(to, written, this::checkGoingOn, () -> report.behind(0));
         checkGoingOn();
         if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
             checkGoingOn();
         }
-        writer.callAtBoundary(() -> dependencies.guard().flip(() -> {
-            checkGoingOn();
-            changeover.flip(to, written);
-        }));
+        dependencies
+                .writer()
+                .callAtBoundary(() -> dependencies.guard().flip(() -> {
+                    checkGoingOn();
+                    changeover.flip(written);
+                }));
+    }
+
+    private Digest copy(Backend to, TeeQueue tee, Consumer<WriteBuffer> queueing) throws BackendException {
+        SharedSnapshot pinned = dependencies.writer().pinAndTee(queueing);
+        try {
+            report.copying(pairs(pinned));
+            return new SnapshotCopy(new CopyProgress(tee)).copy(pinned.stored(), to);
+        } finally {
+            pinned.release();
+        }
+    }
+
+    /** Returns the store's digest at the end of the trial. The copy then has the same batches, and later ones are queued. */
+    private Digest tryCopy(Backend to, TeeQueue tee, Consumer<WriteBuffer> queueing) throws BackendException {
+        WriterWork.BoundaryTask goingOn = () -> {
+            report.trying();
+            betweenPieces(tee, 0);
+        };
+        CatchUp written = new CatchUp(tee, to, true);
+        written.run(batches -> goingOn.run());
+        SharedSnapshot pinned =
+                new TrialWrites(target.name(), trial, written).run(dependencies.writer(), queueing, goingOn);
+        try {
+            return Digest.of(pinned.stored(), records -> goingOn.run());
+        } finally {
+            pinned.release();
+        }
     }
 
     private static long pairs(SharedSnapshot snapshot) throws BackendException {
@@ -345,7 +372,6 @@ public final class Migration implements StoreMove {
 
     private final class CopyProgress implements SnapshotCopy.Progress {
         private final TeeQueue tee;
-        private boolean checking;
 
         CopyProgress(TeeQueue tee) {
             this.tee = tee;
@@ -360,16 +386,6 @@ public final class Migration implements StoreMove {
         public void copied(long keys, long bytes) throws BackendException {
             report.copied(keys, bytes);
             dependencies.limiter().acquire(bytes, () -> fate.get() == Fate.CANCELED);
-        }
-
-        @Override
-        public void checked(long keys) throws BackendException {
-            if (!checking) {
-                checking = true;
-                report.checking();
-            }
-            report.checked(keys);
-            betweenPieces(tee, 0);
         }
     }
 }

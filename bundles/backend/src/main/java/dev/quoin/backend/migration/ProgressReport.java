@@ -29,6 +29,7 @@ final class ProgressReport {
     private long catchUpBegunNanos;
     private int behindAtFirst;
     private int behind;
+    private boolean onTrial;
     private volatile MoveProgress latest = new MoveProgress(Step.COPY, 0, 0, 0, 0, 0, -1);
 
     ProgressReport(Consumer<MoveProgress> listener) {
@@ -68,8 +69,17 @@ final class ProgressReport {
         report(false);
     }
 
+    /** Reports a trial as the first part of the check, which has no estimate. */
+    void trying() {
+        copyEndedNanos = step == Step.COPY ? System.nanoTime() : copyEndedNanos;
+        onTrial = true;
+        step = Step.CHECK;
+        report(false);
+    }
+
     void checking() {
-        copyEndedNanos = System.nanoTime();
+        copyEndedNanos = step == Step.COPY ? System.nanoTime() : copyEndedNanos;
+        onTrial = false;
         step(Step.CHECK);
     }
 
@@ -121,7 +131,7 @@ final class ProgressReport {
     private long millisLeft(long nanos) {
         return switch (step) {
             case CHECKPOINT -> millisLeft(nanos - copyBegunNanos, bytes, toSave);
-            case COPY, CHECK -> millisLeft(nanos - copyBegunNanos, copied + checked, 2 * total);
+            case COPY, CHECK -> onTrial ? -1 : millisLeft(nanos - copyBegunNanos, copied + checked, 2 * total);
             case CATCH_UP -> millisLeft(nanos - catchUpBegunNanos, behindAtFirst - behind, behindAtFirst);
             case DONE, CANCELED, FAILED -> 0;
         };

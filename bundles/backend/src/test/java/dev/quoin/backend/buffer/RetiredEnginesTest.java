@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.backend.HeapEngine;
 import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.itests.support.CarelessException;
 import java.nio.file.Path;
@@ -21,7 +22,9 @@ class RetiredEnginesTest {
         factory.afterClose = CarelessException::raise;
         AtomicBoolean removed = new AtomicBoolean();
         RetiredEngines retired = new RetiredEngines();
-        retired.add(new StoreDirectory(new LocalDisk(), directory).open(factory, "old"), () -> removed.set(true));
+        retired.add(
+                new StoreDirectory(new LocalDisk(), directory).open(GuardedFactory.trusted(factory), "old"),
+                () -> removed.set(true));
         retired.closeAll();
         assertThat(removed).isTrue();
     }

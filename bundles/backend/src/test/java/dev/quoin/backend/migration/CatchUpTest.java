@@ -53,7 +53,7 @@ class CatchUpTest {
                     }
                     return null;
                 });
-        return new CatchUp(tee, to);
+        return new CatchUp(tee, to, false);
     }
 
     private void arrive(double batches) {

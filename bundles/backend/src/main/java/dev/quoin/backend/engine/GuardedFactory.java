@@ -1,0 +1,70 @@
+package dev.quoin.backend.engine;
+
+import dev.quoin.api.backend.Backend;
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendFactory;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An installed engine. It is asked for its description once, so that later questions run none of its code. Any thread. */
+public final class GuardedFactory implements BackendFactory {
+
+    private final BackendFactory plugin;
+    private final String name;
+    private final boolean durable;
+    private final @Nullable String fileFormat;
+    private volatile boolean trusted;
+
+    public GuardedFactory(BackendFactory plugin) {
+        EngineCalls calls = new EngineCalls(plugin.getClass().getName());
+        this.plugin = plugin;
+        this.name = calls.callUnchecked(plugin::name);
+        this.durable = calls.callUnchecked(plugin::durable);
+        this.fileFormat = calls.callUnchecked(() -> Optional.ofNullable(plugin.fileFormat()))
+                .orElse(null);
+    }
+
+    /** Wraps an engine that needs no examination. */
+    public static GuardedFactory trusted(BackendFactory plugin) {
+        GuardedFactory factory = new GuardedFactory(plugin);
+        factory.trust();
+        return factory;
+    }
+
+    /** Returns the registered service, only to identify it. */
+    public BackendFactory plugin() {
+        return plugin;
+    }
+
+    /** Returns whether the engine may have a store without an {@link Examination}. */
+    public boolean isTrusted() {
+        return trusted;
+    }
+
+    public void trust() {
+        trusted = true;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public boolean durable() {
+        return durable;
+    }
+
+    @Override
+    public @Nullable String fileFormat() {
+        return fileFormat;
+    }
+
+    @Override
+    public Backend open(Path directory) throws BackendException {
+        EngineCalls calls = new EngineCalls(name);
+        return calls.call(() -> new GuardedBackend(calls, Objects.requireNonNull(plugin.open(directory))));
+    }
+}

@@ -1,0 +1,13 @@
+package dev.quoin.backend.migration;
+
+import dev.quoin.api.backend.BackendException;
+
+/** Signals that a copy did not return what was written to it. The store itself is intact. */
+final class CopyDiffersException extends BackendException {
+
+    private static final long serialVersionUID = 1L;
+
+    CopyDiffersException(String difference) {
+        super("the copy differs from the store: " + difference);
+    }
+}
