@@ -2,6 +2,7 @@ package dev.quoin.calls;
 
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.Member;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,15 +112,17 @@ public final class ReadinessGate {
 
     private void poll(EventExecutor loop, Set<Waiter> ofLoop) {
         for (Waiter waiter : List.copyOf(ofLoop)) {
-            try {
-                if (ofLoop.contains(waiter) && !waiter.waits.getAsBoolean()) {
-                    waiter.cancel();
-                    waiter.resume.run();
-                }
-            } catch (RuntimeException | LinkageError e) {
-                LOG.error("failed to resume a waiting request", e);
-                waiter.cancel();
-            }
+            SafeCaller.run(
+                    () -> {
+                        if (ofLoop.contains(waiter) && !waiter.waits.getAsBoolean()) {
+                            waiter.cancel();
+                            waiter.resume.run();
+                        }
+                    },
+                    e -> {
+                        LOG.error("failed to resume a waiting request", e);
+                        waiter.cancel();
+                    });
         }
         if (ofLoop.isEmpty()) {
             waiters.remove(loop);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,15 +51,14 @@ final class Sampler {
 
     void sample() {
         HttpHandler handler = metrics.get();
-        try {
-            if (handler != null) {
-                handler.handle(REQUEST, new Recorder());
-                return;
-            }
-        } catch (RuntimeException | LinkageError e) {
-            System.getLogger(Sampler.class.getName()).log(System.Logger.Level.DEBUG, "could not read the metrics", e);
+        boolean asked = handler != null
+                && SafeCaller.run(
+                        () -> handler.handle(REQUEST, new Recorder()),
+                        e -> System.getLogger(Sampler.class.getName())
+                                .log(System.Logger.Level.DEBUG, "could not read the metrics", e));
+        if (!asked) {
+            history.add(System.currentTimeMillis(), "");
         }
-        history.add(System.currentTimeMillis(), "");
     }
 
     private final class Recorder implements HttpResponder {

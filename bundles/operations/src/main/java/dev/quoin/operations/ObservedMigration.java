@@ -6,6 +6,7 @@ import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -62,24 +63,22 @@ final class ObservedMigration implements Operation {
     @Override
     public void listen(Consumer<Step> listener) {
         listeners.add(listener);
-        Thread thread = new Thread(() -> tell(listener), "quoin-follower");
+        Thread thread = new Thread(
+                () -> SafeCaller.run(() -> tell(listener), e -> LOG.debug("a progress listener failed", e)),
+                "quoin-follower");
         thread.setDaemon(true);
         thread.start();
     }
 
     private void tell(Consumer<Step> listener) {
-        try {
-            boolean last = false;
-            while (!last && listeners.contains(listener)) {
-                Step step = step();
-                listener.accept(step);
-                last = step.isLast();
-                if (!last) {
-                    LockSupport.parkNanos(LOOK_NANOS);
-                }
+        boolean last = false;
+        while (!last && listeners.contains(listener)) {
+            Step step = step();
+            listener.accept(step);
+            last = step.isLast();
+            if (!last) {
+                LockSupport.parkNanos(LOOK_NANOS);
             }
-        } catch (RuntimeException e) {
-            LOG.debug("a progress listener failed", e);
         }
     }
 

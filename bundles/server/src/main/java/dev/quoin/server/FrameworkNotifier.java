@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -85,7 +86,8 @@ final class FrameworkNotifier {
             for (ServiceReference<Consumer> reference : references) {
                 Consumer<String> listener = context.getService(reference);
                 if (listener != null) {
-                    listener.accept(why);
+                    SafeCaller.run(
+                            () -> listener.accept(why), e -> LOG.error("a listener for the member's end failed", e));
                 }
             }
         } catch (InvalidSyntaxException | IllegalStateException e) {

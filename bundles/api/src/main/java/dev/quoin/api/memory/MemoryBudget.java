@@ -176,7 +176,7 @@ public final class MemoryBudget {
         for (Runnable task : granted) {
             try {
                 task.run();
-            } catch (RuntimeException | LinkageError e) {
+            } catch (Throwable e) {
                 // The thread may be the member's, which must go on.
                 System.getLogger(MemoryBudget.class.getName())
                         .log(System.Logger.Level.WARNING, "failed to resume a request that waited for memory", e);

@@ -74,6 +74,20 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void aWaiterThatThrowsAnErrorHarmsNeitherTheReleasingThreadNorTheNextWaiter() {
+        Charge holder = budget.account().open(Kind.REQUEST);
+        holder.add(100 * PERCENT);
+        assertThat(budget.account().open(Kind.REQUEST).addOrWait(PERCENT, () -> {
+                    throw new AssertionError("a plugin's callback");
+                }))
+                .isFalse();
+        assertThat(budget.account().open(Kind.REQUEST).addOrWait(PERCENT, () -> granted.add("next")))
+                .isFalse();
+        holder.close();
+        assertThat(granted).containsExactly("next");
+    }
+
+    @Test
     void requestsThatWaitHoldNothingThatAnotherNeeds() {
         List<Charge> requests = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

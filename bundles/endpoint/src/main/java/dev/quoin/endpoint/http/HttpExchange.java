@@ -140,7 +140,7 @@ final class HttpExchange implements HttpResponder {
     public void onDisconnect(Runnable task) {
         out.onLoop(() -> {
             if (disconnected) {
-                out.later(() -> runGuarded(task));
+                out.later(task);
             } else {
                 onDisconnect.add(task);
             }
@@ -168,7 +168,7 @@ final class HttpExchange implements HttpResponder {
 
     @Override
     public void later(Runnable task) {
-        out.later(() -> runGuarded(task));
+        out.later(task);
     }
 
     @Override

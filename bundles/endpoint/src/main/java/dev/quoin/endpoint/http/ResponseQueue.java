@@ -187,7 +187,7 @@ final class ResponseQueue {
     /** Runs a task on the event loop, never at once. */
     void later(Runnable task) {
         try {
-            loop.execute(task);
+            loop.execute(() -> HttpExchange.runGuarded(task));
         } catch (RejectedExecutionException e) {
             LOG.debug("the listener has closed", e);
         }

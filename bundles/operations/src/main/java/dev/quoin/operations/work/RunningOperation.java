@@ -5,6 +5,7 @@ import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Amount;
 import dev.quoin.api.operations.Step.Outcome;
 import dev.quoin.api.trial.Secrets;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -111,12 +112,6 @@ public final class RunningOperation implements Operation {
     }
 
     private static boolean tell(Consumer<Step> listener, Step step) {
-        try {
-            listener.accept(step);
-            return true;
-        } catch (RuntimeException e) {
-            LOG.debug("an operation listener failed", e);
-            return false;
-        }
+        return SafeCaller.run(() -> listener.accept(step), e -> LOG.debug("an operation listener failed", e));
     }
 }

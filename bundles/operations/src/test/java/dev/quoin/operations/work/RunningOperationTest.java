@@ -42,7 +42,7 @@ final class RunningOperationTest {
         List<Step> heard = new ArrayList<>();
         operation.listen(step -> {
             heard.add(step);
-            throw new IllegalStateException("gone");
+            throw new NoClassDefFoundError("gone");
         });
         operation.now("one");
         assertThat(heard).hasSize(1);

@@ -66,7 +66,7 @@ final class Slf4jLogger implements System.Logger {
                 case ERROR -> logger.error(message, cause);
                 case OFF -> {}
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             // A failing appender must not stop the member, and there is nowhere else to report it.
         } finally {
             switchLoader(own);
