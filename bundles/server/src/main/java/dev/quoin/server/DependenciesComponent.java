@@ -83,7 +83,7 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
         filters = FilterChain.inFramework(
                 new FrameworkBundles(context, RequestFilter.class, started), new ThreadExecutors(), meters);
         FrameworkBundles bundles = new FrameworkBundles(context, Authenticator.class, started);
-        authenticators = new Authenticators(new ThreadExecutors(), bundles::updating, bundles);
+        authenticators = new Authenticators(new ThreadExecutors(), bundles);
         dependencies = new MemberDependencies(
                 rafts,
                 logs,

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 record DeploymentDemands(boolean enforced, String waitingFor, List<String> requiredFilters, List<String> changing) {
     /** Stands for the deployment's filters, which are not known while the member lacks the deployment. */
-    static final FilterId GATE = new FilterId("dev.quoin.deploy", "");
+    static final PluginId GATE = new PluginId("dev.quoin.deploy", "");
 
     static final DeploymentDemands UNKNOWN = new DeploymentDemands(
             false, "--deploy-public-keys is set, but the bundle deploy is not running", List.of(), List.of());

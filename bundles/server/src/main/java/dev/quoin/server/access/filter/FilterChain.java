@@ -37,10 +37,10 @@ public final class FilterChain implements AutoCloseable {
 
     /** For a member outside a framework. */
     public FilterChain(MemberExecutors executors) {
-        this(executors, new FilterBundles.None(), Meters.NONE);
+        this(executors, new PluginBundles.None(), Meters.NONE);
     }
 
-    FilterChain(MemberExecutors executors, FilterBundles bundles, Meters meters) {
+    FilterChain(MemberExecutors executors, PluginBundles bundles, Meters meters) {
         this.table = new FilterTable(executors, bundles, meters);
         this.held = new HeldRequests(executors);
         meters.gauge(

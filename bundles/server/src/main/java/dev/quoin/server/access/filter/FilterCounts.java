@@ -11,7 +11,7 @@ final class FilterCounts {
     /** From 10 microseconds to 2.6 seconds. */
     private static final double[] BOUNDS = Meters.exponential(1e-5, 4, 10);
 
-    private final FilterId id;
+    private final PluginId id;
     private final LongAdder calls = new LongAdder();
     private final LongAdder refusals = new LongAdder();
     private final LongAdder nanos = new LongAdder();
@@ -20,7 +20,7 @@ final class FilterCounts {
     private final Counter failureMeter;
     private final Histogram durations;
 
-    FilterCounts(FilterId id, Meters meters) {
+    FilterCounts(PluginId id, Meters meters) {
         this.id = id;
         String[] labels = {"bundle", id.bundle(), "filter", id.name()};
         callMeter =

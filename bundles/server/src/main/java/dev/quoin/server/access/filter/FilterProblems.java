@@ -1,13 +1,13 @@
 package dev.quoin.server.access.filter;
 
 import dev.quoin.api.server.FilterState.Condition;
-import dev.quoin.server.access.filter.FilterBundles.Status;
+import dev.quoin.server.access.filter.PluginBundles.Status;
 
 /** The texts for a filter that is absent or hangs. {@code /readyz} shows them without authentication, so they name no user. */
 final class FilterProblems {
     private FilterProblems() {}
 
-    static String hangs(FilterId id, Condition condition) {
+    static String hangs(PluginId id, Condition condition) {
         return subject(id)
                 + (condition == Condition.HUNG
                         ? " hangs, so its requests are refused"
@@ -15,11 +15,11 @@ final class FilterProblems {
                 + " (quoin bundle update " + id.shortBundle() + " restarts it, and quoin bundle stop removes it)";
     }
 
-    static String updating(FilterId id) {
+    static String updating(PluginId id) {
         return subject(id) + " is being updated, and its requests wait";
     }
 
-    static String missing(FilterId id, boolean required, Status status) {
+    static String missing(PluginId id, boolean required, Status status) {
         String cause =
                 switch (status) {
                     case WAITING -> "its component waits for a service or has failed";
@@ -36,7 +36,7 @@ final class FilterProblems {
                 + ")";
     }
 
-    private static String subject(FilterId id) {
+    private static String subject(PluginId id) {
         return id.name().isEmpty()
                 ? "the request filter of " + id.bundle()
                 : "the request filter " + id.name() + " of " + id.bundle();

@@ -1,7 +1,6 @@
 package dev.quoin.server.access.filter;
 
 import dev.quoin.api.operations.Absence;
-import dev.quoin.server.access.filter.DeclaredServices.DeclaredComponent;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
  * <p>A container's {@code update} and {@code refresh} leave a bundle persistently started, and its {@code stop} does not. Quoin's
  * own commands stop a bundle transiently in both cases, so {@link Absence} tells them apart.
  */
-public final class FrameworkBundles implements FilterBundles, DeclaredServices {
+public final class FrameworkBundles implements PluginBundles {
     private final String serviceType;
     private final BundleContext context;
     private final BooleanSupplier bundlesStarted;
@@ -100,45 +99,18 @@ public final class FrameworkBundles implements FilterBundles, DeclaredServices {
     }
 
     @Override
-    public Map<FilterId, Selection> declared(Set<Long> bound) {
-        Map<FilterId, Selection> filters = new HashMap<>();
+    public Map<PluginId, Selection> declared(Set<Long> bound) {
+        Map<PluginId, Selection> filters = new HashMap<>();
         for (Bundle bundle : context.getBundles()) {
             if (bundle.getState() == Bundle.ACTIVE) {
                 unbound(bundle, bound)
                         .forEach(component -> filters.put(
-                                new FilterId(name(bundle), component.name), Selection.of(component.properties)));
+                                new PluginId(name(bundle), component.name), Selection.of(component.properties)));
             } else if (hasCapability(bundle) && status(bundle, bound) == Status.CHANGING) {
-                filters.put(new FilterId(name(bundle), ""), Selection.ALL);
+                filters.put(new PluginId(name(bundle), ""), Selection.ALL);
             }
         }
         return filters;
-    }
-
-    @Override
-    public List<DeclaredComponent> unboundProviders(Set<Long> bound) {
-        return declared(bound).keySet().stream()
-                .map(id -> new DeclaredComponent(id.bundle(), id.name()))
-                .toList();
-    }
-
-    @Override
-    public Optional<DeclaredComponent> returningProvider(Map<String, ?> properties) {
-        Bundle bundle = properties.get(Constants.SERVICE_BUNDLEID) instanceof Long id ? context.getBundle(id) : null;
-        if (bundle == null) {
-            return Optional.empty();
-        }
-        String component = properties.get("component.name") instanceof String named ? named : "";
-        // An active bundle that unregisters a service by its own code has turned it off.
-        boolean returns = bundle.getState() == Bundle.ACTIVE
-                ? !component.isEmpty()
-                : isPersistentlyStarted(bundle) && !isStoppedByCommand(bundle);
-        return returns ? Optional.of(new DeclaredComponent(name(bundle), component)) : Optional.empty();
-    }
-
-    @Override
-    public boolean isPending(String bundle, Set<Long> bound) {
-        Status status = status(bundle, bound);
-        return status == Status.CHANGING || status == Status.WAITING;
     }
 
     private boolean hasCapability(Bundle bundle) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param methods empty for all
  */
-record Selection(int ranking, Set<String> methods, boolean skipsEssential, boolean idle) {
+public record Selection(int ranking, Set<String> methods, boolean skipsEssential, boolean idle) {
     /** For a filter whose properties are not known yet. */
-    static final Selection ALL = of(Map.of());
+    public static final Selection ALL = of(Map.of());
 
     static Selection of(Map<String, ?> properties) {
         return new Selection(

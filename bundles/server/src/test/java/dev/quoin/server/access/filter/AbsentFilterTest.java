@@ -12,7 +12,7 @@ import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
-import dev.quoin.server.access.filter.FilterBundles.Status;
+import dev.quoin.server.access.filter.PluginBundles.Status;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.concurrent.SerialExecutor;
@@ -81,7 +81,7 @@ class AbsentFilterTest {
         assertThat(state().problem()).contains("quoin bundle stop guard");
 
         bundles.status = Status.REMOVED;
-        time.pass(Duration.ofMillis(FilterTable.REVIEW_MILLIS + HeldRequests.TICK_MILLIS));
+        time.pass(Duration.ofMillis(PluginTracker.REVIEW_MILLIS + HeldRequests.TICK_MILLIS));
         assertThat(put.outcome).isEqualTo(SERVED);
         assertThat(chain.isEmpty()).isTrue();
     }
@@ -107,7 +107,7 @@ class AbsentFilterTest {
         chain.remove(addComponent(REFUSING));
         Outcome put = put();
 
-        time.pass(Duration.ofMillis((FilterTable.GRACE_REVIEWS - 1) * FilterTable.REVIEW_MILLIS));
+        time.pass(Duration.ofMillis((PluginTracker.GRACE_REVIEWS - 1) * PluginTracker.REVIEW_MILLIS));
         assertThat(put.outcome).isEqualTo(WAITS);
         pass(1);
         assertThat(put.outcome).isEqualTo(SERVED);
@@ -170,7 +170,7 @@ class AbsentFilterTest {
     void aStartingMemberWaitsForDeclaredComponentsAndForBundlesThatAreStillToStart() {
         bundles.status = Status.CHANGING;
         bundles.declared =
-                Map.of(new FilterId(BUNDLE, "rules"), Selection.ALL, new FilterId(BUNDLE, ""), Selection.ALL);
+                Map.of(new PluginId(BUNDLE, "rules"), Selection.ALL, new PluginId(BUNDLE, ""), Selection.ALL);
         chain.expectDeclared();
         Outcome put = put();
         pass(5);
@@ -178,7 +178,7 @@ class AbsentFilterTest {
 
         addComponent(request -> {});
         bundles.status = Status.RUNNING;
-        time.pass(Duration.ofMillis(FilterTable.REVIEW_MILLIS + HeldRequests.TICK_MILLIS));
+        time.pass(Duration.ofMillis(PluginTracker.REVIEW_MILLIS + HeldRequests.TICK_MILLIS));
 
         assertThat(put.outcome).isEqualTo(SERVED);
     }
@@ -187,7 +187,7 @@ class AbsentFilterTest {
     void anotherFilterDoesNotStandInForOneThatIsDeclared() {
         add(request -> {}, Map.of("component.name", "earlier"));
         bundles.status = Status.CHANGING;
-        bundles.declared = Map.of(new FilterId(BUNDLE, "rules"), Selection.ALL);
+        bundles.declared = Map.of(new PluginId(BUNDLE, "rules"), Selection.ALL);
         chain.expectDeclared();
         add(request -> {}, Map.of("component.name", "later"));
         Outcome put = put();
@@ -316,10 +316,10 @@ class AbsentFilterTest {
         }
     }
 
-    private static final class FakeBundles implements FilterBundles {
+    private static final class FakeBundles implements PluginBundles {
         Status status = Status.RUNNING;
         boolean updating;
-        Map<FilterId, Selection> declared = Map.of();
+        Map<PluginId, Selection> declared = Map.of();
 
         @Override
         public String name(long bundleId) {
@@ -342,7 +342,7 @@ class AbsentFilterTest {
         }
 
         @Override
-        public Map<FilterId, Selection> declared(Set<Long> bound) {
+        public Map<PluginId, Selection> declared(Set<Long> bound) {
             return declared;
         }
     }

@@ -15,7 +15,9 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.server.access.filter.DeclaredServices;
+import dev.quoin.server.access.filter.PluginBundles;
+import dev.quoin.server.access.filter.PluginId;
+import dev.quoin.server.access.filter.Selection;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.MapStore;
@@ -41,21 +43,27 @@ class ExternalLoginsTest {
     private final ManualClock clock = new ManualClock();
     private final ManualExecutors executors = new ManualExecutors(clock);
     private boolean updating;
-    private final List<DeclaredServices.DeclaredComponent> declared = new ArrayList<>();
-    private final Authenticators authenticators = new Authenticators(executors, () -> updating, new DeclaredServices() {
+    private final Map<PluginId, Selection> declared = new HashMap<>();
+    private PluginBundles.Status status = PluginBundles.Status.RUNNING;
+    private final Authenticators authenticators = new Authenticators(executors, new PluginBundles.None() {
         @Override
-        public List<DeclaredServices.DeclaredComponent> unboundProviders(Set<Long> bound) {
-            return List.copyOf(declared);
+        public String name(long bundleId) {
+            return "example";
         }
 
         @Override
-        public Optional<DeclaredServices.DeclaredComponent> returningProvider(Map<String, ?> properties) {
-            return declared.stream().findFirst();
+        public boolean updating() {
+            return updating;
         }
 
         @Override
-        public boolean isPending(String bundle, Set<Long> bound) {
-            return !declared.isEmpty();
+        public Status status(String bundle, Set<Long> bound) {
+            return declared.isEmpty() ? status : Status.WAITING;
+        }
+
+        @Override
+        public Map<PluginId, Selection> declared(Set<Long> bound) {
+            return declared;
         }
     });
     private final MemoryBudget budget = new MemoryBudget(8 << 20);
@@ -270,7 +278,7 @@ class ExternalLoginsTest {
     @Test
     void anAuthenticatorThatStartsAfterTheMemberIsExpected() {
         authenticators.remove(FIRST);
-        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
+        declared.put(new PluginId("example", "keys"), Selection.ALL);
         authenticators.expectDeclared();
         executors.pass(Duration.ofMinutes(1));
         assertThat(logins.hasAuthenticators()).isTrue();
@@ -283,7 +291,7 @@ class ExternalLoginsTest {
 
     @Test
     void anAuthenticatorStaysExpectedWhenAnotherStarts() {
-        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
+        declared.put(new PluginId("example", "keys"), Selection.ALL);
         authenticators.expectDeclared();
         authenticators.put(byName, Map.of("service.id", 2L, "component.name", "another"));
         assertThat(use("unknown").code()).isEqualTo(EtcdError.Code.UNAVAILABLE);
@@ -292,7 +300,7 @@ class ExternalLoginsTest {
 
     @Test
     void anExpectedAuthenticatorDoesNotHoldUpTheOthers() {
-        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
+        declared.put(new PluginId("example", "keys"), Selection.ALL);
         authenticators.expectDeclared();
         assertThat(use("of:alice").response()).isEqualTo("alice");
     }
@@ -303,13 +311,14 @@ class ExternalLoginsTest {
         Grant grant = new Grant(
                 "alice", "carol", expires.toEpochMilli(), byName.getClass().getName(), Grant.SESSION);
         logins.applySession(Sessions.entry(secret, grant).getAuthenticate(), 7);
-        declared.add(new DeclaredServices.DeclaredComponent("example", "keys"));
+        status = PluginBundles.Status.WAITING;
+        authenticators.put(byName, Map.of("service.id", 1L, "component.id", 1L));
         authenticators.remove(FIRST);
         assertThat(logins.identify(auth.state(), secret + ".7")).isNull();
         assertThat(logins.awaitsAuthenticator(secret + ".7")).isTrue();
         assertThat(logins.awaitsAuthenticator(secret + ".8")).isFalse();
 
-        declared.clear();
+        status = PluginBundles.Status.REMOVED;
         executors.pass(Duration.ofMillis(Authenticators.REVIEW_MILLIS));
         assertThat(logins.awaitsAuthenticator(secret + ".7")).isFalse();
         assertThat(logins.hasAuthenticators()).isFalse();
@@ -320,6 +329,7 @@ class ExternalLoginsTest {
         updating = true;
         authenticators.remove(FIRST);
         updating = false;
+        executors.pass(Duration.ofMillis(Authenticators.GRACE_REVIEWS * Authenticators.REVIEW_MILLIS));
         assertThat(logins.hasAuthenticators()).isFalse();
         assertThat(use("of:alice").response()).isEmpty();
     }

@@ -3,10 +3,10 @@ package dev.quoin.server.access.filter;
 import java.util.Map;
 import java.util.Set;
 
-/** What the framework knows of the bundles that provide filters. Bundles are named by their symbolic names. Any thread. */
-interface FilterBundles {
+/** What the framework knows of the bundles that provide one kind of plugin. Bundles are named by their symbolic names. Any thread. */
+public interface PluginBundles {
 
-    /** The state of a bundle whose filter is not registered. */
+    /** The state of a bundle whose plugin is not registered. */
     enum Status {
         /** It is uninstalled, or was stopped by Quoin's command. */
         REMOVED,
@@ -14,7 +14,7 @@ interface FilterBundles {
         STOPPED,
         /** It is starting or stopping, the framework is going to start it, or the framework is stopping. */
         CHANGING,
-        /** It is active, and has a filter component that waits for a service, is being activated, or has failed. */
+        /** It is active, and has a plugin's component that waits for a service, is being activated, or has failed. */
         WAITING,
         /** It is active, and has no such component. */
         RUNNING
@@ -30,11 +30,11 @@ interface FilterBundles {
     /** May block. {@code bound} has the ids of the components that the member has bound. */
     Status status(String bundle, Set<Long> bound);
 
-    /** The filters that bundles declare and that are not bound yet. May block. */
-    Map<FilterId, Selection> declared(Set<Long> bound);
+    /** The plugins that bundles declare and that are not bound yet. May block. */
+    Map<PluginId, Selection> declared(Set<Long> bound);
 
-    /** For a member outside a framework: a filter that is unregistered is gone. */
-    final class None implements FilterBundles {
+    /** For a member outside a framework: a plugin that is unregistered is gone. */
+    class None implements PluginBundles {
         @Override
         public String name(long bundleId) {
             return "bundle-" + bundleId;
@@ -56,7 +56,7 @@ interface FilterBundles {
         }
 
         @Override
-        public Map<FilterId, Selection> declared(Set<Long> bound) {
+        public Map<PluginId, Selection> declared(Set<Long> bound) {
             return Map.of();
         }
     }

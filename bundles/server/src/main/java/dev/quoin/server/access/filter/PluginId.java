@@ -1,15 +1,15 @@
 package dev.quoin.server.access.filter;
 
 /**
- * Identifies a filter across its registrations.
+ * Identifies a filter or an authenticator across its registrations.
  *
  * @param bundle the symbolic name of its bundle
  * @param name its component, else its class; empty if only the bundle is known
  */
-record FilterId(String bundle, String name) {
+public record PluginId(String bundle, String name) {
     private static final String OURS = "dev.quoin.";
 
-    /** Whether this filter's bundle has the given name, with or without {@code dev.quoin.}. */
+    /** Whether this plugin's bundle has the given name, with or without {@code dev.quoin.}. */
     boolean isOf(String given) {
         return bundle.equals(given) || bundle.equals(OURS + given);
     }
