@@ -63,9 +63,10 @@ final class BundleOperations implements Operations, StatusProblems {
 
     @Override
     public MemberState member() {
-        String unfiltered = filters().stream()
-                .filter(FilterState::failsReadiness)
-                .map(FilterState::problem)
+        Stream<String> ofFilters =
+                filters().stream().filter(FilterState::failsReadiness).map(FilterState::problem);
+        String unfiltered = Stream.concat(Stream.of(tools.tracker.gateReason()), ofFilters)
+                .filter(problem -> !problem.isEmpty())
                 .collect(Collectors.joining("; "));
         boolean ready = tools.readiness.isReady() && tools.missing.missing().isEmpty();
         return new MemberState(

@@ -2,6 +2,7 @@ package dev.quoin.operations;
 
 import dev.quoin.api.backend.Backends;
 import dev.quoin.api.backend.InstalledBackend;
+import dev.quoin.api.deploy.GatedMember;
 import dev.quoin.api.operations.MemberState.Figures;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.FilterState;
@@ -130,6 +131,10 @@ final class MemberTracker {
             Thread.currentThread().interrupt();
             return Figures.NONE;
         }
+    }
+
+    String gateReason() {
+        return member instanceof GatedMember gated ? gated.gateReason() : "";
     }
 
     List<FilterState> filters() {

@@ -70,7 +70,13 @@ public final class ClientRoutes implements HttpHandler {
         Supplier<Optional<Health>> source = this::health;
         health = new HealthHandler(source, this::waitingFor, meters);
         ready = new ProbeHandler(
-                source, this::waitingFor, this::absence, this::settingsProblems, this::filters, meters);
+                source,
+                this::waitingFor,
+                this::absence,
+                this::settingsProblems,
+                this::filters,
+                this::gateReason,
+                meters);
     }
 
     @Reference(
@@ -146,10 +152,14 @@ public final class ClientRoutes implements HttpHandler {
                 server.state().applied().get());
     }
 
-    private String waitingFor() {
+    private String gateReason() {
         MemberComponent present = member;
+        return present == null ? "" : present.gateReason();
+    }
+
+    private String waitingFor() {
         String step = status().map(MemberStatus::waitingFor).orElse("");
-        return step.isEmpty() && present != null && present.waitsForDeployment() ? "waiting for the deployment" : step;
+        return step.isEmpty() && !gateReason().isEmpty() ? "waiting for the deployment" : step;
     }
 
     /** Why the readiness check {@code bundles} fails, or the empty string. Replacing an optional bundle does not fail it. */

@@ -72,8 +72,8 @@ public final class MemberComponent {
         return supervisor.status();
     }
 
-    boolean waitsForDeployment() {
-        return filters.waitsForDeployment();
+    String gateReason() {
+        return filters.gateReason();
     }
 
     List<FilterState> filters() {

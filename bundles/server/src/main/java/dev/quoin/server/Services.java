@@ -147,6 +147,7 @@ final class Services {
                 new MemberInquiry(member.peers(), member.clusterId(), timeout),
                 () -> member.store().engine(),
                 member.dependencies().filters()::states,
+                member.dependencies().filters()::gateReason,
                 member.dependencies().authenticators()::states);
     }
 

@@ -1,6 +1,6 @@
 /** The services that connect the bundle {@code deploy} with the bundles {@code operations} and {@code server}. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.deploy;
 

@@ -292,11 +292,8 @@ public final class FrameworkInstallation implements Installation {
                 .toList();
     }
 
-    /** Leaves out the entry by which the member holds requests for this bundle. */
-    private Stream<FilterState> absentFilters(Operations operations) {
-        return operations.filters().stream()
-                .filter(filter -> !works(filter)
-                        && !filter.bundle().equals(context.getBundle().getSymbolicName()));
+    private static Stream<FilterState> absentFilters(Operations operations) {
+        return operations.filters().stream().filter(filter -> !works(filter));
     }
 
     private static boolean works(FilterState filter) {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code /livez} and {@code /readyz}, at every level. They run all their named checks, or the one in the path; with
@@ -38,6 +39,7 @@ public final class ProbeHandler {
     private final Supplier<String> absence;
     private final Supplier<List<String>> settings;
     private final Supplier<List<FilterState>> filters;
+    private final Supplier<String> gate;
     private final Meters meters;
     private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
@@ -45,6 +47,7 @@ public final class ProbeHandler {
      * @param waitingFor what a starting member waits for, or the empty string
      * @param absence which bundles the member or its clients lack, or the empty string
      * @param settings the bad or unknown keys of the configurations
+     * @param gate why requests wait for the deployment and its filters, or the empty string
      */
     public ProbeHandler(
             Supplier<Optional<Health>> health,
@@ -52,7 +55,9 @@ public final class ProbeHandler {
             Supplier<String> absence,
             Supplier<List<String>> settings,
             Supplier<List<FilterState>> filters,
+            Supplier<String> gate,
             Meters meters) {
+        this.gate = gate;
         this.filters = filters;
         this.settings = settings;
         this.meters = meters;
@@ -174,7 +179,9 @@ public final class ProbeHandler {
         if (!lacking.isEmpty()) {
             errors.put(BUNDLES, lacking);
         }
-        String unfiltered = filterProblems(true);
+        String unfiltered = Stream.of(gate.get(), filterProblems(true))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
         if (!unfiltered.isEmpty()) {
             errors.put(FILTERS, unfiltered);
         }

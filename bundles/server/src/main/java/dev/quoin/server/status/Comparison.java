@@ -23,9 +23,6 @@ final class Comparison {
     /** The value that {@code operations} reports for a running bundle of the release. Such rows are shown only if they differ. */
     private static final String STANDARD = "standard";
 
-    /** A member that waits for its deployment lists this bundle as a missing filter. It serves no request, and no other member needs that filter. */
-    private static final String DEPLOYMENT_GATE = "dev.quoin.deploy";
-
     private final List<ClusterMember> members;
     private final Map<Long, Report> reports;
 
@@ -55,14 +52,13 @@ final class Comparison {
 
     private List<String> missing(long id, String section, String kind, String effect) {
         Map<String, String> own = report(id).sections().get(section);
-        if (own == null || own.containsKey(DEPLOYMENT_GATE)) {
+        if (own == null) {
             return List.of();
         }
         Map<String, List<String>> holders = new TreeMap<>();
         for (ClusterMember member : members) {
             report(member.id()).section(section).forEach((plugin, state) -> {
-                boolean inForce =
-                        !state.startsWith("idle") && !state.equals("waiting") && !plugin.equals(DEPLOYMENT_GATE);
+                boolean inForce = !state.startsWith("idle") && !state.equals("waiting") && !state.equals("missing");
                 if (inForce && own.keySet().stream().noneMatch(mine -> same(mine, plugin))) {
                     holders.computeIfAbsent(plugin, key -> new ArrayList<>()).add(name(member));
                 }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 /**
  * One run of this member, as the comparison with other members needs it. The suppliers do not block.
  *
+ * @param gate supplies why requests wait for the deployment, or the empty string
  * @param authenticators supplies the state of each authenticator by its name
  */
 public record LocalMember(
@@ -22,10 +23,17 @@ public record LocalMember(
         MemberInquiry inquiry,
         Supplier<String> engine,
         Supplier<List<FilterState>> filters,
+        Supplier<String> gate,
         Supplier<Map<String, String>> authenticators) {
 
     /** Returns the sections that the server knows without asking another bundle. */
     Report report() {
+        Map<String, String> member = Map.of("release", "Quoin " + Releases.OWN, "engine", engine.get());
+        String reason = gate.get();
+        if (!reason.isEmpty()) {
+            // The member serves no request, and does not know yet which plugins it will have.
+            return new Report(Map.of(Report.MEMBER, member), List.of(reason), List.of());
+        }
         Map<String, String> states = new HashMap<>();
         for (FilterState filter : filters.get()) {
             states.put(
@@ -33,7 +41,7 @@ public record LocalMember(
                     filter.condition().name().toLowerCase(Locale.ROOT) + (filter.required() ? ", required" : ""));
         }
         return Report.of(Map.of(
-                Report.MEMBER, Map.of("release", "Quoin " + Releases.OWN, "engine", engine.get()),
+                Report.MEMBER, member,
                 Report.FILTERS, states,
                 Report.AUTHENTICATORS, authenticators.get()));
     }

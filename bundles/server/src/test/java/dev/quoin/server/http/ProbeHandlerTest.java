@@ -29,9 +29,16 @@ class ProbeHandlerTest {
     private String step = "";
     private String absence = "";
     private List<String> settings = List.of();
+    private String gate = "";
     private List<FilterState> filters = List.of();
-    private final ProbeHandler page =
-            new ProbeHandler(() -> present, () -> step, () -> absence, () -> settings, () -> filters, Meters.NONE);
+    private final ProbeHandler page = new ProbeHandler(
+            () -> present, () -> step, () -> absence, () -> settings, () -> filters, () -> gate, Meters.NONE);
+
+    @Test
+    void aMemberThatWaitsForItsDeploymentIsNotReady() {
+        gate = "a jar is missing";
+        assertThat(ask("/readyz")).startsWith("503 ").contains("[-]request_filters failed: a jar is missing\n");
+    }
 
     @Test
     void namesABadSettingWithoutFailing() {

@@ -36,8 +36,16 @@ class StatusMonitorTest {
     private final List<FilterState> filters = new ArrayList<>();
     private final Map<String, Function<String, CompletableFuture<PeerResponse>>> peers = new HashMap<>();
     private final List<String> asked = new ArrayList<>();
+    private String gate = "";
     private final LocalMember self = new LocalMember(
-            1, 9, () -> members, new MemberInquiry(this::send, 9, POLL), () -> "xodus", () -> filters, Map::of);
+            1,
+            9,
+            () -> members,
+            new MemberInquiry(this::send, 9, POLL),
+            () -> "xodus",
+            () -> filters,
+            () -> gate,
+            Map::of);
     private final StatusMonitor monitor = new StatusMonitor(() -> Optional.of(self), executors, Meters.NONE);
 
     @BeforeEach
@@ -67,6 +75,7 @@ class StatusMonitorTest {
 
     @Test
     void aMemberThatWaitsForItsDeploymentIsNoProblemOfTheOthers() {
+        // This is what release 1.2.0 reports.
         Report waiting = Report.of(Map.of(Report.FILTERS, Map.of("dev.quoin.deploy", "missing")));
         add(2, path -> ok(waiting.json(2)));
         assertThat(compared()).contains("'values':['','missing'],'differs':true");
@@ -75,13 +84,13 @@ class StatusMonitorTest {
 
     @Test
     void aMemberThatWaitsForItsDeploymentIsNotSaidToServeWithoutAFilter() {
-        filters.add(new FilterState("dev.quoin.deploy", "", false, FilterState.Condition.MISSING, "", 0, 0, 0));
+        gate = "a jar is missing";
         add(2, path -> withFilter(2, "active"));
         executors.pass(POLL);
-        assertThat(monitor.problems()).isEmpty();
+        assertThat(monitor.problems()).containsExactly(gate);
 
-        filters.clear();
-        assertThat(monitor.problems()).hasSize(1);
+        gate = "";
+        assertThat(monitor.problems()).singleElement().asString().startsWith("lacks the request filter");
     }
 
     @Test

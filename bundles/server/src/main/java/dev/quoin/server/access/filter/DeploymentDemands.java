@@ -13,8 +13,6 @@ import java.util.stream.Stream;
  * @param changing the bundles whose filters see only samples
  */
 record DeploymentDemands(boolean enforced, String waitingFor, List<String> requiredFilters, List<String> changing) {
-    /** Stands for the deployment's filters, which are not known while the member lacks the deployment. */
-    static final PluginId GATE = new PluginId("dev.quoin.deploy", "");
 
     static final DeploymentDemands UNKNOWN = new DeploymentDemands(
             false, "--deploy-public-keys is set, but the bundle deploy is not running", List.of(), List.of());
@@ -35,8 +33,11 @@ record DeploymentDemands(boolean enforced, String waitingFor, List<String> requi
         return enforced && !waitingFor.isEmpty();
     }
 
-    String problem() {
-        return waitingFor + " (requests wait; --deploy-optional starts the member without the deployment)";
+    /** Returns why requests wait, or the empty string. */
+    String gateReason() {
+        return holdsRequests()
+                ? waitingFor + " (requests wait; --deploy-optional starts the member without the deployment)"
+                : "";
     }
 
     /** Adds the deployment's required filters to those of the flag. */

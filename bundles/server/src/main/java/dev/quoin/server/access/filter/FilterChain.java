@@ -59,10 +59,12 @@ public final class FilterChain implements AutoCloseable {
                         .count());
         meters.gauge(
                 "quoin_filter_problems",
-                "The number of request filters that are missing or have calls that do not return.",
+                "The number of request filters that are missing or have calls that do not return, plus 1 without the deployment.",
                 () -> table.states().stream()
-                        .filter(state -> state.failsReadiness() || state.condition() == FilterState.Condition.DEGRADED)
-                        .count());
+                                .filter(state ->
+                                        state.failsReadiness() || state.condition() == FilterState.Condition.DEGRADED)
+                                .count()
+                        + (gateReason().isEmpty() ? 0 : 1));
     }
 
     /** For a member in a framework. */
@@ -96,8 +98,9 @@ public final class FilterChain implements AutoCloseable {
         table.changeDeployment(demands -> demands.with(properties));
     }
 
-    public boolean waitsForDeployment() {
-        return table.waitsForDeployment();
+    /** Returns why requests wait for the deployment, or the empty string. */
+    public String gateReason() {
+        return table.gateReason();
     }
 
     /** Makes requests wait for the filters that have not started yet. To be called before the member serves; may block. */
@@ -115,7 +118,7 @@ public final class FilterChain implements AutoCloseable {
 
     /** Whether every request passes at once. */
     public boolean isEmpty() {
-        return table.links().isEmpty();
+        return gateReason().isEmpty() && table.links().isEmpty();
     }
 
     /** Runs {@code serve} if no filter refuses the request, and fails the reply otherwise. Does not block. */
@@ -141,6 +144,10 @@ public final class FilterChain implements AutoCloseable {
 
     @SuppressWarnings("ReferenceEquality") // the table makes a new list for each change
     void proceed(Passage passage) {
+        if (!passage.sample && !gateReason().isEmpty()) {
+            held.hold(passage, "the deployment", () -> gateReason().isEmpty());
+            return;
+        }
         List<Link> links = table.links();
         for (Link link : links) {
             FilterRunner runner = link.runner();
@@ -148,11 +155,11 @@ public final class FilterChain implements AutoCloseable {
                 continue;
             }
             if (passage.sample && link.changing() && runner == null) {
-                // This is an idle filter, an earlier version of a filter, or the deployment itself.
+                // This is an idle filter, or an earlier version of a filter.
                 continue;
             }
             if (runner == null || (link.changing() && !passage.sample)) {
-                held.hold(passage, link.id().bundle(), () -> table.links() != links);
+                held.hold(passage, "request filter " + link.id().bundle(), () -> table.links() != links);
             } else {
                 runner.submit(passage);
             }
@@ -171,7 +178,7 @@ public final class FilterChain implements AutoCloseable {
 
     void defer(Passage passage, String filter) {
         long due = passage.heldMillis + Math.min(passage.heldMillis / 4, PAUSE_MILLIS_MAX);
-        held.hold(passage, filter, () -> passage.heldMillis > due);
+        held.hold(passage, "request filter " + filter, () -> passage.heldMillis > due);
     }
 
     /** Fails the requests that are held, and those that would be. */

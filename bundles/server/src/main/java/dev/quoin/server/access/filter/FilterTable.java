@@ -32,6 +32,7 @@ final class FilterTable extends PluginTracker<FilterRunner> {
     private final MemberExecutors executors;
     private final Meters meters;
     private volatile List<Link> links = List.of();
+    private volatile String gateReason = "";
 
     // Guarded by this.
     private final Map<PluginId, FilterCounts> counts = new HashMap<>();
@@ -66,8 +67,9 @@ final class FilterTable extends PluginTracker<FilterRunner> {
         publish();
     }
 
-    synchronized boolean waitsForDeployment() {
-        return deployment.holdsRequests();
+    /** Returns why requests wait for the deployment, or the empty string. Read it before {@link #links}. */
+    String gateReason() {
+        return gateReason;
     }
 
     void put(RequestFilter filter, Map<String, ?> properties) {
@@ -116,12 +118,12 @@ final class FilterTable extends PluginTracker<FilterRunner> {
         all.addAll(predecessors);
         absent.forEach(one -> all.add(new Link(one.plugin.id(), one.plugin.selection(), null, false)));
         unseen().forEach(id -> all.add(new Link(id, Selection.ALL, null, false)));
-        if (deployment.holdsRequests()) {
-            all.add(new Link(DeploymentDemands.GATE, Selection.ALL, null, true));
-        }
+
         all.sort(
                 Comparator.comparingInt((Link link) -> link.selection.ranking()).reversed());
+        // In this order, the gate opens only once the required filters are in place.
         links = List.copyOf(all);
+        gateReason = deployment.gateReason();
     }
 
     /** One for each filter, by bundle and name. Of several registrations of one filter, the worst is shown. */
@@ -143,9 +145,7 @@ final class FilterTable extends PluginTracker<FilterRunner> {
             }
         }
         unseen().forEach(id -> add(states, id, Condition.MISSING, FilterProblems.missing(id, true, Status.REMOVED)));
-        if (deployment.holdsRequests()) {
-            add(states, DeploymentDemands.GATE, Condition.MISSING, deployment.problem());
-        }
+
         return states.values().stream()
                 .sorted(Comparator.comparing(FilterState::bundle).thenComparing(FilterState::name))
                 .toList();

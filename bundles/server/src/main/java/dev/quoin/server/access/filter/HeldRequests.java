@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that wait for an absent filter, or that a filter has deferred. Each stays charged to the memory budget by the call
+ * The requests that wait for the deployment or a filter, or that a filter has deferred. Each stays charged to the memory budget by the call
  * that made it. One that cannot wait fails with {@code UNAVAILABLE}, after which clients try again and resume their streams. Time is
  * counted in ticks, as in {@link FilterRunner}. Any thread.
  */
@@ -27,7 +27,7 @@ final class HeldRequests implements AutoCloseable {
     /** A request fails this long before its deadline, so that its client learns what it has waited for. */
     private static final long DEADLINE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private record Held(Passage passage, String filter, BooleanSupplier due) {}
+    private record Held(Passage passage, String awaited, BooleanSupplier due) {}
 
     private final Repeater ticks;
 
@@ -42,8 +42,8 @@ final class HeldRequests implements AutoCloseable {
     }
 
     /** Lets the request proceed once {@code due} is true. */
-    void hold(Passage passage, String filter, BooleanSupplier due) {
-        MemberException refusal = add(new Held(passage, filter, due));
+    void hold(Passage passage, String awaited, BooleanSupplier due) {
+        MemberException refusal = add(new Held(passage, awaited, due));
         if (refusal == null) {
             ticks.wake();
         } else {
@@ -56,7 +56,7 @@ final class HeldRequests implements AutoCloseable {
         if (closed) {
             return new MemberException(EtcdError.STOPPED);
         } else if (count >= HELD_MAX || byUser.getOrDefault(user, 0) >= USER_HELD_MAX) {
-            return unavailable("too many requests wait for request filter " + held.filter);
+            return unavailable("too many requests wait for " + held.awaited);
         }
         count++;
         byUser.merge(user, 1, Integer::sum);
@@ -75,7 +75,7 @@ final class HeldRequests implements AutoCloseable {
             passage.heldMillis += TICK_MILLIS;
             if (passage.heldMillis > HELD_MILLIS_MAX || passage.reply.nanosLeft() < DEADLINE_MARGIN_NANOS) {
                 forget(held);
-                passage.reply.failed(unavailable("gave up waiting for request filter " + held.filter));
+                passage.reply.failed(unavailable("gave up waiting for " + held.awaited));
             } else if (held.due.getAsBoolean()) {
                 forget(held);
                 passage.proceed();

@@ -130,12 +130,13 @@ class AbsentFilterTest {
         assertThat(put().outcome).isEqualTo(SERVED);
         chain.enforceDeployment(true);
         Outcome early = put();
-        assertThat(state().problem()).contains("the bundle deploy is not running");
+        assertThat(chain.gateReason()).contains("the bundle deploy is not running");
+        assertThat(chain.states()).isEmpty();
 
         chain.putDeploymentGate(
                 Map.of(DeploymentGate.WAITING_FOR, "", DeploymentGate.REQUIRED_FILTERS, new String[] {"guard"}));
         pass(1);
-        assertThat(chain.waitsForDeployment()).isFalse();
+        assertThat(chain.gateReason()).isEmpty();
         assertThat(early.outcome).isEqualTo(WAITS);
 
         addComponent(REFUSING);
@@ -209,7 +210,11 @@ class AbsentFilterTest {
     @Test
     void theMemberWaitsForAnEnforcedDeployment() {
         chain.enforceDeployment(true);
-        assertThat(chain.waitsForDeployment()).isTrue();
+        assertThat(chain.isEmpty()).isFalse();
+        Outcome put = put();
+        put.nanosLeft = 0;
+        pass(1);
+        assertThat(put.outcome).isEqualTo("UNAVAILABLE etcdserver: gave up waiting for the deployment");
     }
 
     @Test
