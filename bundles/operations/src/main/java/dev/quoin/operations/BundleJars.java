@@ -11,6 +11,7 @@ import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.work.AddedBundles;
 import dev.quoin.operations.work.LocalTrial;
+import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.UpdateCheck;
 import dev.quoin.settings.update.FallbackJars;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -36,7 +38,7 @@ record BundleJars(
         InstalledBundles bundles,
         AddedBundles added,
         Overrides overrides,
-        BundleOperations operations,
+        AtomicReference<BundleOperations> view,
         Components components,
         MemberTracker tracker,
         UpdateCheck check,
@@ -74,7 +76,20 @@ record BundleJars(
 
     @Override
     public void supervise(@Nullable Duration stepTimeout) {
-        trial.deadlines().supervise(stepTimeout);
+        view.set(operations()
+                .with(stepTimeout == null ? OperationPolicy.LOCAL : new OperationPolicy(stepTimeout, true)));
+    }
+
+    @Override
+    public ManagedBundles withStepTimeout(Duration stepTimeout) {
+        BundleOperations deployed = operations().with(new OperationPolicy(stepTimeout, true));
+        return new BundleJars(
+                bundles, added, overrides, new AtomicReference<>(deployed), components, tracker, check, trial);
+    }
+
+    @Override
+    public BundleOperations operations() {
+        return view.get();
     }
 
     @Override
@@ -89,7 +104,7 @@ record BundleJars(
 
     @Override
     public Operation switchBackend(String engine, Duration time, CallCounter calls) throws OperationException {
-        return operations.switchBackend(engine, time, calls);
+        return operations().switchBackend(engine, time, calls);
     }
 
     @Override

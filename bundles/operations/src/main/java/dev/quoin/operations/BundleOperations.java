@@ -18,6 +18,7 @@ import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.LocalTrial;
+import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.StartStop;
@@ -50,11 +51,18 @@ final class BundleOperations implements Operations, StatusProblems {
             OperationThread thread) {}
 
     private final Tools tools;
+    private final OperationPolicy policy;
     private volatile OperationsConfig config;
 
-    BundleOperations(Tools tools, OperationsConfig config) {
+    BundleOperations(Tools tools, OperationsConfig config, OperationPolicy policy) {
         this.tools = tools;
         this.config = config;
+        this.policy = policy;
+    }
+
+    /** Returns a view whose operations have another policy. */
+    BundleOperations with(OperationPolicy other) {
+        return new BundleOperations(tools, config, other);
     }
 
     void configure(OperationsConfig changed) {
@@ -129,7 +137,8 @@ final class BundleOperations implements Operations, StatusProblems {
     @Override
     public Operation start(String bundle) throws OperationException {
         Bundle target = tools.bundles.find(bundle);
-        return tools.thread.begin(named("start", target), operation -> tools.startStop.start(operation, target));
+        return tools.thread.begin(
+                named("start", target), policy, operation -> tools.startStop.start(operation, target));
     }
 
     @Override
@@ -141,6 +150,7 @@ final class BundleOperations implements Operations, StatusProblems {
         tools.replacement.check(target);
         return tools.thread.begin(
                 named("stop", target),
+                policy,
                 operation -> orRequired(InstalledBundles.name(target), tools.startStop.stop(target)));
     }
 
@@ -149,21 +159,22 @@ final class BundleOperations implements Operations, StatusProblems {
         Bundle target = tools.bundles.find(bundle);
         tools.replacement.check(target);
         return tools.thread.begin(
-                named("update", target), operation -> tools.replacement.update(operation, target, file));
+                named("update", target), policy, operation -> tools.replacement.update(operation, target, file));
     }
 
     @Override
     public Operation revert(String bundle) throws OperationException {
         Bundle target = tools.bundles.find(bundle);
         tools.replacement.check(target);
-        return tools.thread.begin(named("revert", target), operation -> tools.replacement.revert(operation, target));
+        return tools.thread.begin(
+                named("revert", target), policy, operation -> tools.replacement.revert(operation, target));
     }
 
     @Override
     public Operation install(List<Path> files) throws OperationException {
         String names =
                 files.stream().map(file -> String.valueOf(file.getFileName())).collect(Collectors.joining(", "));
-        return tools.thread.begin("install " + names, operation -> tools.installer.install(operation, files));
+        return tools.thread.begin("install " + names, policy, operation -> tools.installer.install(operation, files));
     }
 
     @Override
@@ -176,6 +187,7 @@ final class BundleOperations implements Operations, StatusProblems {
         }
         return tools.thread.begin(
                 named("uninstall", target),
+                policy,
                 operation -> orRequired(InstalledBundles.name(target), tools.uninstaller.uninstall(target)));
     }
 
@@ -204,12 +216,12 @@ final class BundleOperations implements Operations, StatusProblems {
     Operation switchBackend(String engine, Duration trial, CallCounter calls) throws OperationException {
         tools.moves.check(engine);
         return tools.thread.beginCancellable(
-                "switch to " + engine, operation -> tools.moves.switchTo(operation, engine, trial, calls));
+                "switch to " + engine, policy, operation -> tools.moves.switchTo(operation, engine, trial, calls));
     }
 
     @Override
     public Operation defragment() throws OperationException {
-        return tools.thread.beginCancellable("defragment", tools.moves::defragment);
+        return tools.thread.beginCancellable("defragment", policy, tools.moves::defragment);
     }
 
     @Override

@@ -21,6 +21,7 @@ import dev.quoin.operations.work.Deadlines;
 import dev.quoin.operations.work.Launcher;
 import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.MemberHold;
+import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.PluginThreads;
@@ -31,6 +32,7 @@ import dev.quoin.operations.work.StartStop;
 import dev.quoin.operations.work.UpdateCheck;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -142,8 +144,10 @@ final class OperationsWiring implements AutoCloseable {
                         new BundleInstall(context, bundles, components, added, overrides, check),
                         new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
-                config);
-        jars = new BundleJars(bundles, added, overrides, operations, components, tracker, check, trial);
+                config,
+                OperationPolicy.LOCAL);
+        jars = new BundleJars(
+                bundles, added, overrides, new AtomicReference<>(operations), components, tracker, check, trial);
         socketDirectory = Path.of(directory(config));
         socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
@@ -207,7 +211,8 @@ final class OperationsWiring implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         launcher.latest().ifPresent(exchange -> {
-            RunningOperation operation = new RunningOperation(exchange.operation(), System::nanoTime);
+            RunningOperation operation =
+                    new RunningOperation(exchange.operation(), OperationPolicy.LOCAL, System::nanoTime);
             operation.now("dependent bundles were refreshed; restarting them");
             // Bundles that have not restarted yet must not be reported as missing.
             missing.replacing(!exchange.end().isDone());

@@ -14,6 +14,7 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Outcome;
 import dev.quoin.operations.work.Deadlines;
+import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.PluginThreads;
 import java.util.List;
@@ -123,7 +124,7 @@ final class BackendMigrationsTest {
     void whoCancelsBeforeTheMoveHasBegunIsHeard() throws Exception {
         tracker.bind(new OneMove());
         CompletableFuture<String> gate = new CompletableFuture<>();
-        Operation operation = thread.beginCancellable("switch to mvstore", running -> {
+        Operation operation = thread.beginCancellable("switch to mvstore", OperationPolicy.LOCAL, running -> {
             gate.join();
             return moves.switchTo(running, "mvstore");
         });

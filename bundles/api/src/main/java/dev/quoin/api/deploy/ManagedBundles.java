@@ -2,6 +2,7 @@ package dev.quoin.api.deploy;
 
 import dev.quoin.api.operations.Operations;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
@@ -28,4 +29,9 @@ public interface ManagedBundles {
 
     /** Returns the service that changes these bundles. */
     Operations operations();
+
+    /** Returns a view whose operations have this time limit for a plugin's code, and leave the trial to the caller. */
+    default ManagedBundles withStepTimeout(Duration stepTimeout) {
+        return this;
+    }
 }

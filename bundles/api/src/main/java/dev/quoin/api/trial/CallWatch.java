@@ -3,6 +3,10 @@ package dev.quoin.api.trial;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Follows the requests that some bundles see from now on. One thread uses it. */
@@ -60,5 +64,16 @@ public final class CallWatch {
         return late >= 0
                 && (late > 2 * CallCounter.HUNG_NANOS
                         || watched().noneMatch(one -> one.getKey().runsSince(end)));
+    }
+
+    /**
+     * Waits until a watched bundle fails, the watch {@linkplain #isOver is over}, or {@code wanted} is false. It asks both suppliers
+     * every 20 ms, and returns the {@link #failure}.
+     */
+    public String await(LongSupplier end, BooleanSupplier wanted) {
+        while (wanted.getAsBoolean() && failure().isEmpty() && !isOver(end.getAsLong())) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+        return failure();
     }
 }

@@ -15,7 +15,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /** An extension of the service {@code ManagedBundles}, which keeps a change from depending on the code that it changes. It is thread-safe. */
 @ProviderType
 public interface GuardedChanges extends CallCounters {
-    /** Sets the time limit for a plugin's code in later operations, whose trial the caller makes. Null restores the rules of local commands. */
+    /**
+     * Makes this object act as {@code ManagedBundles.withStepTimeout} does; null restores the rules of local commands. Prefer that
+     * method, which does not affect other callers.
+     */
     void supervise(@Nullable Duration stepTimeout);
 
     /** Starts {@link EngineTrial#switchTo} as an operation. */

@@ -4,7 +4,7 @@
  * <p>Provided by {@code server}, {@code endpoint}, {@code backend} and {@code operations}. Plugins do not need this package.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.trial;
 

@@ -75,10 +75,9 @@ record OperationRunner(Services services, JarStore jars) {
     /** Runs an operation to its end, or until the bundle {@code operations} restarts. */
     void run(Change change, Start start, BooleanSupplier abandoned, Consumer<String> progress) throws DeployException {
         ManagedBundles managed = idle();
-        GuardedChanges guards = guards(managed);
-        guards.supervise(services.stepTimeout);
+
         try {
-            Operation operation = start.on(managed);
+            Operation operation = start.on(managed.withStepTimeout(services.stepTimeout));
             while (!operation.step().isLast() && managed.equals(services.bundles.get())) {
                 report(operation.step(), progress);
                 if (abandoned.getAsBoolean()) {
@@ -93,8 +92,6 @@ record OperationRunner(Services services, JarStore jars) {
             if (!isBusy(managed.operations())) {
                 throw new DeployException("cannot " + change.describe() + ": " + e.reason(), e);
             }
-        } finally {
-            guards.supervise(null);
         }
     }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
@@ -25,7 +26,7 @@ import org.osgi.framework.ServiceReference;
 
 /** Tries new code on a deployment's samples, and on the clients' requests. */
 record RequestTrial(BundleContext context, Services services) implements CallCounters {
-    private static final long POLL_MILLIS = 50;
+
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     @Override
@@ -87,21 +88,19 @@ record RequestTrial(BundleContext context, Services services) implements CallCou
     /** Returns the number of requests, unless the watch finds a failure within the time. */
     long follow(CallWatch watch, Duration time, BooleanSupplier abandoned, Consumer<String> progress)
             throws DeployException {
-        long nextReport = System.nanoTime();
-        long end = nextReport + time.toNanos();
-        while (true) {
-            boolean over = watch.isOver(end);
-            String failure = abandoned.getAsBoolean() ? "the trial was abandoned" : watch.failure();
-            if (!failure.isEmpty()) {
-                throw new DeployException(failure);
-            } else if (over) {
-                return watch.requests();
-            } else if (System.nanoTime() - nextReport >= 0 && end - nextReport > 0) {
-                progress.accept(TimeUnit.NANOSECONDS.toSeconds(end - nextReport) + " s left, " + watch.requests()
-                        + " requests so far");
-                nextReport += REPORT_NANOS;
+        long end = System.nanoTime() + time.toNanos();
+        AtomicLong leftAtReport = new AtomicLong(time.toNanos());
+        String failure = watch.await(() -> end, () -> {
+            services.requireRunning();
+            if (leftAtReport.get() > Math.max(0, end - System.nanoTime())) {
+                progress.accept(TimeUnit.NANOSECONDS.toSeconds(leftAtReport.getAndAdd(-REPORT_NANOS)) + " s left, "
+                        + watch.requests() + " requests so far");
             }
-            services.pause(POLL_MILLIS);
+            return !abandoned.getAsBoolean();
+        });
+        if (abandoned.getAsBoolean() || !failure.isEmpty()) {
+            throw new DeployException(failure.isEmpty() ? "the trial was abandoned" : failure);
         }
+        return watch.requests();
     }
 }

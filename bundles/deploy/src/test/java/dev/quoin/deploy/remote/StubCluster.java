@@ -210,8 +210,8 @@ final class StubCluster {
                             call -> "",
                             "failures",
                             call -> List.of(),
-                            "supervise",
-                            call -> null)));
+                            "withStepTimeout",
+                            call -> services.bundles.get())));
             start(Progress.Phase.DONE);
         }
 

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param awaited the interfaces that some component waited for
  * @param offered the interfaces of all registered services, and {@code ports-open} if the ports were open
  * @param member the state that the member must reach afterwards
+ * @param deployed see {@link OperationPolicy#deployed}
  */
 record Baseline(
         Set<Long> changed,
@@ -23,18 +24,28 @@ record Baseline(
         Set<String> broken,
         Set<String> awaited,
         Set<String> offered,
-        Readiness.Goal member) {
+        Readiness.Goal member,
+        boolean deployed) {
 
     /** In JDK types only: the launcher keeps it while this bundle is refreshed, and hands it to the next revision. */
     Map<String, Object> toMap() {
         return Map.of(
-                "changed", changed,
-                "restarted", restarted,
-                "working", working,
-                "broken", broken,
-                "awaited", awaited,
-                "offered", offered,
-                "member", member.name());
+                "changed",
+                changed,
+                "restarted",
+                restarted,
+                "working",
+                working,
+                "broken",
+                broken,
+                "awaited",
+                awaited,
+                "offered",
+                offered,
+                "member",
+                member.name(),
+                "deployed",
+                deployed);
     }
 
     static Baseline of(Map<String, Object> map) {
@@ -45,7 +56,8 @@ record Baseline(
                 value(map, "broken", Set.of()),
                 value(map, "awaited", Set.of()),
                 value(map, "offered", Set.of()),
-                Readiness.Goal.valueOf(value(map, "member", Readiness.Goal.NONE.name())));
+                Readiness.Goal.valueOf(value(map, "member", Readiness.Goal.NONE.name())),
+                value(map, "deployed", false));
     }
 
     @SuppressWarnings("unchecked") // toMap wrote it

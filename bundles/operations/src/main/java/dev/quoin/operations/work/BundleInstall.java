@@ -67,7 +67,7 @@ public final class BundleInstall {
                 requireWorking(bundle);
                 overrides.remove(bundle);
             }
-            check.tryInstalled(installed);
+            check.tryInstalled(installed, operation.policy());
             for (CandidateJar jar : jars) {
                 added.keep(jar);
             }

@@ -88,7 +88,7 @@ public final class BundleUpdate {
         if (isThisOne(target) || BundleDependencies.exportsToOthers(target)) {
             return exchange(operation, target, jar, staged);
         }
-        State before = state(target);
+        State before = state(target, operation.policy());
         tools.missing.replacing(true);
         boolean done = false;
         try {
@@ -122,13 +122,13 @@ public final class BundleUpdate {
      */
     private record State(boolean ran, boolean member, boolean critical, Baseline baseline) {}
 
-    private State state(Bundle target) {
+    private State state(Bundle target, OperationPolicy policy) {
         boolean ran = target.getState() == Bundle.ACTIVE;
         boolean member = ran && tools.needs.memberLivesOn(target, tools.engine.get());
         List<Bundle> changed = ran ? List.of(target) : List.of();
         boolean critical = member || tools.check.holdsPorts(target);
         Readiness.Goal goal = critical ? tools.readiness.goal() : Readiness.Goal.NONE;
-        return new State(ran, member, critical, tools.check.baseline(changed, changed, goal));
+        return new State(ran, member, critical, tools.check.baseline(changed, changed, goal, policy));
     }
 
     private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
@@ -255,7 +255,10 @@ public final class BundleUpdate {
                 "baseline",
                 tools.check
                         .baseline(
-                                List.of(target), wiring().getDependencyClosure(List.of(target)), tools.readiness.goal())
+                                List.of(target),
+                                wiring().getDependencyClosure(List.of(target)),
+                                tools.readiness.goal(),
+                                operation.policy())
                         .toMap());
         putIfThere(request, "jar", jar);
         putIfThere(request, "former", tools.overrides.of(target).orElse(null));

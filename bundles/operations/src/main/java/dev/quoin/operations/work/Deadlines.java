@@ -4,19 +4,17 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the operations that make no progress. A plugin that hangs is interrupted, after which the operation rolls back. If that does
  * not help, the operation fails, and no other can begin while the thread hangs. Thread-safe.
  */
 public final class Deadlines {
-    private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(30);
+
     /** An engine may sync or count gigabytes between two reports of progress. */
     private static final int ENGINE_FACTOR = 4;
     /** Where no plugin is to blame, Quoin's own code is slow, and that has time limits of its own. */
@@ -30,22 +28,13 @@ public final class Deadlines {
     private record Stuck(String reason, BooleanSupplier lasts) {}
 
     private final PluginThreads threads;
-    private volatile @Nullable Duration supervised;
+
     private volatile Stuck stuck = new Stuck("", () -> false);
     /** Why the running operation must roll back, or the empty string. */
     private volatile String missed = "";
 
     public Deadlines(PluginThreads threads) {
         this.threads = threads;
-    }
-
-    /** Sets a deployment's time limit, or null for that of local commands. */
-    public void supervise(@Nullable Duration timeout) {
-        supervised = timeout;
-    }
-
-    boolean isSupervised() {
-        return supervised != null;
     }
 
     /** Returns why the member needs a restart, or the empty string. */
@@ -90,7 +79,7 @@ public final class Deadlines {
         Step last = operation.step();
         long since = System.nanoTime();
         while (!last.isLast() && !closed.getAsBoolean()) {
-            Duration timeout = Objects.requireNonNullElse(supervised, LOCAL_TIMEOUT);
+            Duration timeout = operation.policy().stepTimeout();
             Duration silent = Duration.ofNanos(System.nanoTime() - since);
             Duration forEngines = timeout.multipliedBy(ENGINE_FACTOR);
             if (silent.compareTo(forEngines.plus(OWN_CODE_EXTRA)) > 0) {

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -25,7 +25,6 @@ public record LocalTrial(BundleContext context, Deadlines deadlines) implements 
 
     private static final Duration TIME_MAX = Duration.ofSeconds(3);
     private static final int REQUESTS_MAX = 100;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     @Override
     public List<CallCounter> counters() {
@@ -61,28 +60,32 @@ public record LocalTrial(BundleContext context, Deadlines deadlines) implements 
     }
 
     /** Throws if one of the bundles has missed its deadline, or fails on a request. A deployment makes its own trial. */
-    void run(Collection<Bundle> changed) throws OperationException {
+    void run(Collection<Bundle> changed, boolean deployed) throws OperationException {
         deadlines.requireMet();
-        if (deadlines.isSupervised() || changed.stream().anyMatch(InstalledBundles::isOurs)) {
+        if (deployed || changed.stream().anyMatch(InstalledBundles::isOurs)) {
             return;
         }
         CallWatch watch =
                 new CallWatch(this, changed.stream().map(InstalledBundles::name).toList());
+        String failure = watch.await(end(watch), () -> !watch.isEmpty());
+        if (!failure.isEmpty()) {
+            throw new OperationException(failure, "See the member's log for details.");
+        }
+    }
+
+    /** Each request postpones the end, within the limits. */
+    private static LongSupplier end(CallWatch watch) {
         long began = System.nanoTime();
-        long end = began + QUIET.toNanos();
-        long seen = 0;
-        while (!watch.isEmpty() && watch.failure().isEmpty() && !watch.isOver(end)) {
+        AtomicLong end = new AtomicLong(began + QUIET.toNanos());
+        AtomicLong seen = new AtomicLong();
+        return () -> {
             long now = System.nanoTime();
-            if (seen < REQUESTS_MAX
-                    && watch.requests() > seen
+            if (seen.get() < Math.min(watch.requests(), REQUESTS_MAX)
                     && now - began < TIME_MAX.minus(QUIET).toNanos()) {
-                seen = watch.requests();
-                end = seen < REQUESTS_MAX ? now + QUIET.toNanos() : now;
+                seen.set(watch.requests());
+                end.set(seen.get() < REQUESTS_MAX ? now + QUIET.toNanos() : now);
             }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        if (!watch.failure().isEmpty()) {
-            throw new OperationException(watch.failure(), "See the member's log for details.");
-        }
+            return end.get();
+        };
     }
 }

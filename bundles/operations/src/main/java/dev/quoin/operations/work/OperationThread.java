@@ -53,22 +53,22 @@ public final class OperationThread implements AutoCloseable {
     }
 
     /** Starts an operation. Throws if another is in progress. */
-    public RunningOperation begin(String name, Work work) throws OperationException {
-        return execute(name, false, work);
+    public RunningOperation begin(String name, OperationPolicy policy, Work work) throws OperationException {
+        return execute(name, policy, false, work);
     }
 
     /**
      * Like {@link #begin}, for work that calls {@link RunningOperation#cancelBy}. An earlier cancellation is
      * remembered.
      */
-    public RunningOperation beginCancellable(String name, Work work) throws OperationException {
-        return execute(name, true, work);
+    public RunningOperation beginCancellable(String name, OperationPolicy policy, Work work) throws OperationException {
+        return execute(name, policy, true, work);
     }
 
-    private synchronized RunningOperation execute(String name, boolean cancellable, Work work)
+    private synchronized RunningOperation execute(String name, OperationPolicy policy, boolean cancellable, Work work)
             throws OperationException {
         refuseWhileBusy();
-        RunningOperation operation = new RunningOperation(name, nanos);
+        RunningOperation operation = new RunningOperation(name, policy, nanos);
         deadlines.watch(operation, this::isClosed);
         if (cancellable) {
             operation.keepCancel();

@@ -19,6 +19,7 @@ public final class RunningOperation implements Operation {
     private static final Logger LOG = LoggerFactory.getLogger(RunningOperation.class);
 
     private final String name;
+    private final OperationPolicy policy;
     private final LongSupplier nanos;
     private final long began;
     private final List<Consumer<Step>> listeners = new ArrayList<>();
@@ -27,7 +28,8 @@ public final class RunningOperation implements Operation {
     private boolean cancelledEarly;
 
     /** @param nanos a monotonic clock */
-    public RunningOperation(String name, LongSupplier nanos) {
+    public RunningOperation(String name, OperationPolicy policy, LongSupplier nanos) {
+        this.policy = policy;
         this.name = name;
         this.nanos = nanos;
         this.began = nanos.getAsLong();
@@ -37,6 +39,10 @@ public final class RunningOperation implements Operation {
     @Override
     public String name() {
         return name;
+    }
+
+    OperationPolicy policy() {
+        return policy;
     }
 
     @Override

@@ -62,7 +62,8 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
      * @param changed the running bundles that are about to be replaced
      * @param restarted those, and the bundles that are refreshed with them
      */
-    Baseline baseline(Collection<Bundle> changed, Collection<Bundle> restarted, Readiness.Goal member) {
+    Baseline baseline(
+            Collection<Bundle> changed, Collection<Bundle> restarted, Readiness.Goal member, OperationPolicy policy) {
         Map<String, List<String>> working = new TreeMap<>();
         Set<String> broken = new HashSet<>();
         Set<String> awaited = new HashSet<>();
@@ -81,7 +82,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
                 }
             }
         }
-        return new Baseline(ids(changed), ids, working, broken, awaited, offered, member);
+        return new Baseline(ids(changed), ids, working, broken, awaited, offered, member, policy.deployed());
     }
 
     /**
@@ -93,9 +94,11 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         try {
             trial.deadlines().requireMet();
             awaitAsBefore(before, orShutdown(failure));
-            trial.run(bundles.list(true).stream()
-                    .filter(bundle -> before.restarted().contains(bundle.getBundleId()))
-                    .toList());
+            trial.run(
+                    bundles.list(true).stream()
+                            .filter(bundle -> before.restarted().contains(bundle.getBundleId()))
+                            .toList(),
+                    before.deployed());
         } finally {
             refuseShutdown();
         }
@@ -158,15 +161,15 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     void verifyStarted(Collection<Bundle> started) throws OperationException {
         trial.deadlines().requireMet();
         Set<Long> ids = ids(started);
-        Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE);
+        Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE, false);
         new UpdateCheck(bundles, bundle -> false, states, readiness, ports, trial).settle(none, type -> true);
         trial.deadlines().requireMet();
         refuseShutdown();
     }
 
     /** Returns once bundles that were just installed have passed their trial. */
-    void tryInstalled(Collection<Bundle> installed) throws OperationException {
-        trial.run(installed);
+    void tryInstalled(Collection<Bundle> installed, OperationPolicy policy) throws OperationException {
+        trial.run(installed, policy.deployed());
         refuseShutdown();
     }
 

@@ -17,6 +17,7 @@ final class DeadlinesTest {
             new Deadlines(new PluginThreads(type -> type.equals(Plugin.class.getName()) ? "example" : ""));
     private final OperationThread thread = new OperationThread(System::nanoTime, deadlines);
     private final Semaphore released = new Semaphore(0);
+    private OperationPolicy policy = OperationPolicy.LOCAL;
 
     private static final class Plugin {
         static void start(Runnable body) {
@@ -31,7 +32,7 @@ final class DeadlinesTest {
     }
 
     private RunningOperation begin(Runnable plugin) throws OperationException {
-        return thread.begin("update", operation -> {
+        return thread.begin("update", policy, operation -> {
             Plugin.start(plugin);
             deadlines.requireMet();
             return "updated";
@@ -59,7 +60,7 @@ final class DeadlinesTest {
 
     @Test
     void aThreadThatCannotBeEndedRefusesOperationsUntilItReturns() throws Exception {
-        deadlines.supervise(Duration.ofMillis(1));
+        policy = new OperationPolicy(Duration.ofMillis(1), true);
 
         assertThat(end(begin(released::acquireUninterruptibly))).contains("cannot be ended; restart the member");
         assertThatThrownBy(() -> begin(() -> {})).hasMessageContaining("restart the member");
@@ -69,7 +70,7 @@ final class DeadlinesTest {
 
     @Test
     void aStepThatReportsProgressMayOutlastTheDeadline() throws Exception {
-        deadlines.supervise(Duration.ofMillis(500));
+        policy = new OperationPolicy(Duration.ofMillis(500), true);
         RunningOperation operation = begin(released::acquireUninterruptibly);
         for (int keys = 0; keys < 100; keys++) {
             operation.now("copying", new Step.Amount(keys, 100, 0, 0, -1));

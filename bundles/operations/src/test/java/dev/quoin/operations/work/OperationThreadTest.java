@@ -34,18 +34,20 @@ final class OperationThreadTest {
     @Test
     void anotherOperationIsRefusedWhileOneIsUnderWay() throws Exception {
         CompletableFuture<String> gate = new CompletableFuture<>();
-        Operation first = thread.begin("first", operation -> gate.join());
-        assertThatThrownBy(() -> thread.begin("second", operation -> ""))
+        Operation first = thread.begin("first", OperationPolicy.LOCAL, operation -> gate.join());
+        assertThatThrownBy(() -> thread.begin("second", OperationPolicy.LOCAL, operation -> ""))
                 .isInstanceOf(OperationException.class)
                 .hasMessage("busy: first is in progress");
         gate.complete("ready");
         assertThat(end(first).text()).isEqualTo("ready");
-        assertThat(end(thread.begin("second", operation -> "too")).outcome()).isEqualTo(Outcome.DONE);
+        assertThat(end(thread.begin("second", OperationPolicy.LOCAL, operation -> "too"))
+                        .outcome())
+                .isEqualTo(Outcome.DONE);
     }
 
     @Test
     void aFailureTellsWhatToDo() throws Exception {
-        Step end = end(thread.begin("one", operation -> {
+        Step end = end(thread.begin("one", OperationPolicy.LOCAL, operation -> {
             throw new OperationException("no", "do that");
         }));
         assertThat(end.outcome()).isEqualTo(Outcome.FAILED);
@@ -55,20 +57,23 @@ final class OperationThreadTest {
 
     @Test
     void anErrorEndsTheOperationAndTheNextOneRuns() throws Exception {
-        Step end = end(thread.begin("one", operation -> {
+        Step end = end(thread.begin("one", OperationPolicy.LOCAL, operation -> {
             throw new NoClassDefFoundError("Lost");
         }));
         assertThat(end.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(end.text()).contains("NoClassDefFoundError: Lost");
-        assertThat(end(thread.begin("two", operation -> "")).outcome()).isEqualTo(Outcome.DONE);
+        assertThat(end(thread.begin("two", OperationPolicy.LOCAL, operation -> ""))
+                        .outcome())
+                .isEqualTo(Outcome.DONE);
     }
 
     @Test
     void whatAnotherCarriesOnEndsWithIt() throws Exception {
         CompletableFuture<String> other = new CompletableFuture<>();
-        RunningOperation adopted = new RunningOperation("exchange", System::nanoTime);
+        RunningOperation adopted = new RunningOperation("exchange", OperationPolicy.LOCAL, System::nanoTime);
         thread.follow(adopted, other);
-        assertThatThrownBy(() -> thread.begin("second", operation -> "")).isInstanceOf(OperationException.class);
+        assertThatThrownBy(() -> thread.begin("second", OperationPolicy.LOCAL, operation -> ""))
+                .isInstanceOf(OperationException.class);
         other.completeExceptionally(new IllegalStateException("does not resolve"));
         assertThat(end(adopted).text()).isEqualTo("does not resolve");
         assertThat(thread.latest()).contains(adopted);

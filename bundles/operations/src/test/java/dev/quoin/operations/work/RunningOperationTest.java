@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class RunningOperationTest {
     private long now;
-    private final RunningOperation operation = new RunningOperation("update x", () -> now);
+    private final RunningOperation operation = new RunningOperation("update x", OperationPolicy.LOCAL, () -> now);
 
     @Test
     void whoListensHearsThePresentStepAndAllFurtherOnes() {
