@@ -59,6 +59,13 @@ public final class Ports {
         return OF_THIS_JVM.take();
     }
 
+    /** The upper of two consecutive free ports: a listed member's client port is the one below its peer port. */
+    public static int freeWithPortBelow() {
+        int below = free();
+        int port = free();
+        return port == below + 1 ? port : freeWithPortBelow();
+    }
+
     synchronized int take() {
         int size = blocks * BLOCK_PORTS;
         for (int tried = 0; tried < size; tried++) {
