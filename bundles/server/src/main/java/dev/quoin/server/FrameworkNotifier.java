@@ -52,7 +52,7 @@ final class FrameworkNotifier {
 
     /** @param closing whether the start was canceled, so that the failure is only logged */
     void notOpened(Throwable failure, boolean closing) {
-        String reason = FailureText.of(failure);
+        String reason = FatalText.of(failure);
         if (isNew(reason)) {
             LOG.atError()
                     .setCause(FailureText.isComplete(failure) && !LOG.isDebugEnabled() ? null : failure)

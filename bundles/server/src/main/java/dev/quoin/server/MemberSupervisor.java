@@ -3,7 +3,6 @@ package dev.quoin.server;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import dev.quoin.gocompat.errors.SafeCaller;
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.config.MemberDependencies;
@@ -345,7 +344,7 @@ final class MemberSupervisor {
                 }
                 submit(() -> stop(NextMember.NONE), 0);
             }
-            String reason = FailureText.of(cause);
+            String reason = FatalText.of(cause);
             if (cause instanceof MemberEvents.RemovedException) {
                 LOG.warn("the member stops: {}", reason);
                 notifier.retired(reason);
