@@ -39,6 +39,8 @@ public final class HeapEngine implements BackendFactory {
     volatile int batchBytesMin = 32 << 10;
     volatile int valueBytesMax = Integer.MAX_VALUE;
     volatile boolean closeFails;
+    volatile long sizeOnDisk;
+    volatile Runnable onReclaim = () -> {};
     volatile Runnable beforeSnapshot = () -> {};
     volatile Runnable beforeSize = () -> {};
     public volatile Runnable afterClose = () -> {};
@@ -180,7 +182,7 @@ public final class HeapEngine implements BackendFactory {
         @Override
         public long sizeOnDisk() {
             beforeSize.run();
-            return 0;
+            return sizeOnDisk;
         }
 
         @Override
@@ -189,7 +191,9 @@ public final class HeapEngine implements BackendFactory {
         }
 
         @Override
-        public void reclaim() {}
+        public void reclaim() {
+            onReclaim.run();
+        }
 
         @Override
         public void close() throws BackendException {

@@ -17,6 +17,9 @@ import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,6 +91,30 @@ class NearlyFullDiskTest extends ThreeEngines {
         txn.end();
         defragmentation.await();
         assertThat(store.totalSize()).isLessThan(MIB);
+    }
+
+    @Test
+    void waitsForTheSpaceThatTheEngineReturns() throws Exception {
+        usable.set(MIB);
+        xodus.sizeOnDisk = 20 * MIB;
+        xodus.onReclaim = () -> usable.set(17 * MIB);
+        Transactions.put(store, "the size is read with each batch");
+        store.defragment(Long.MAX_VALUE, pairs -> {});
+        Transactions.awaitFiles(root, "active", "xodus-2");
+    }
+
+    @Test
+    void theEngineReclaimsOnlyWhenItHasTheDeletions() throws Exception {
+        CompletableFuture<Long> records = new CompletableFuture<>();
+        xodus.onReclaim = () ->
+                records.complete(xodus.stored(root.resolve("backend/xodus-1")).count(Bucket.KEY));
+        StoreTxn txn = store.begin();
+        txn.delete(Bucket.KEY, revision(1));
+        txn.end();
+        store.reclaim();
+        assertThatThrownBy(() -> records.get(50, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        store.commit(Durability.BUFFERED);
+        assertThat(records.get()).isEqualTo(REVISIONS - 1);
     }
 
     @Test

@@ -74,7 +74,7 @@ class LogWrites {
      * Releases the member's reserved space until so many bytes are free, and returns whether they are. That precedes the write,
      * because RocksDB cannot repeat one that has failed.
      */
-    private boolean makeRoom(long bytes) {
+    boolean makeRoom(long bytes) {
         long missing = bytes - directory.toFile().getUsableSpace();
         Disk reserving = disk.get();
         if (missing <= 0 || reserving == null) {

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,12 +21,14 @@ final class Reclaimer {
     private final Path directory;
     private final Database database;
     private final LongSupplier liveBytes;
+    private final LogWrites writes;
 
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile boolean stopped;
 
-    Reclaimer(Path directory, Database database, LongSupplier liveBytes) {
+    Reclaimer(Path directory, Database database, LongSupplier liveBytes, LogWrites writes) {
+        this.writes = writes;
         this.directory = directory;
         this.database = database;
         this.liveBytes = liveBytes;
@@ -44,10 +47,10 @@ final class Reclaimer {
 
     private void compactIfDue() {
         queued.set(false);
-        try (CompactRangeOptions options = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
-            if (!stopped && isDue()) {
-                database.rocks.compactRange(database.revisions, null, null, options);
-                database.rocks.compactRange(database.others, null, null, options);
+        try {
+            long live = liveBytes.getAsLong();
+            if (!stopped && database.tableBytes() > live + live / 2 + DEAD_BYTES_MIN) {
+                compact(live);
             }
         } catch (RocksDBException | RuntimeException e) {
             if (!stopped) {
@@ -59,12 +62,40 @@ final class Reclaimer {
         }
     }
 
-    /** It begins with a flush, whose failure on a full disk would stop all writes. */
-    private boolean isDue() throws RocksDBException {
-        long live = liveBytes.getAsLong();
-        long needed = database.memtableBytes() + Math.min(live, RocksDbSettings.COMPACTION_BYTES_MAX);
-        return database.tableBytes() > live + live / 2 + DEAD_BYTES_MIN
-                && directory.toFile().getUsableSpace() > needed;
+    /**
+     * RocksDB deletes a step's input only after it has written the output, so a nearly full disk gets steps of one file. A step must not
+     * run out of space: a failed flush stops all writes, and after a failed compaction RocksDB demands twice the input's size.
+     */
+    private void compact(long live) throws RocksDBException {
+        long flush = database.memtableBytes();
+        long needed = flush + Math.min(live, RocksDbSettings.FILE_BYTES);
+        if (!writes.makeRoom(needed)) {
+            log.warn(
+                    "cannot reclaim the space of deleted keys in {}; free {} MiB, and then defragment",
+                    directory,
+                    (needed >> 20) + 1);
+            return;
+        }
+        boolean nearlyFull = directory.toFile().getUsableSpace() < flush + 2 * RocksDbSettings.COMPACTION_BYTES_MAX;
+        if (nearlyFull) {
+            limitSteps(RocksDbSettings.FILE_BYTES);
+        }
+        try (CompactRangeOptions options = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
+            database.rocks.compactRange(database.revisions, null, null, options);
+            database.rocks.compactRange(database.others, null, null, options);
+        } finally {
+            if (nearlyFull) {
+                limitSteps(RocksDbSettings.COMPACTION_BYTES_MAX);
+            }
+        }
+    }
+
+    private void limitSteps(long bytes) throws RocksDBException {
+        database.rocks.setOptions(
+                database.revisions,
+                MutableColumnFamilyOptions.builder()
+                        .setMaxCompactionBytes(bytes)
+                        .build());
     }
 
     /** Ends all background work for good, and waits until this class no longer uses the database. */

@@ -47,7 +47,7 @@ final class RocksDbBackend implements Backend {
         this.database = database;
         this.writes = writes;
         this.counter = new BatchCounter(database);
-        this.reclaimer = new Reclaimer(directory, database, this::liveBytes);
+        this.reclaimer = new Reclaimer(directory, database, this::liveBytes, writes);
         this.guard = new CloseGuard(directory.toString());
     }
 

@@ -17,7 +17,7 @@ final class RocksDbSettings {
     /** It bounds the disk space that one compaction needs beside its input. */
     static final long COMPACTION_BYTES_MAX = 32 * MIB;
 
-    private static final long FILE_BYTES = 8 * MIB;
+    static final long FILE_BYTES = 8 * MIB;
 
     /** Writes wait at this many files in level 0, each of which a read may have to search. */
     private static final int LEVEL_0_FILES_MAX = 6;

@@ -18,8 +18,13 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +48,30 @@ class FullDiskTest {
             runFull(freeMib, true);
         }
         usesReservedSpace();
+        for (IntPredicate kept : List.<IntPredicate>of(
+                i -> i >= 100 * Records.PER_MIB, i -> i % 2 == 0, i -> i % 1_000 != 0 && i < 60 * Records.PER_MIB)) {
+            reclaimsWithLittleRoom(kept);
+        }
+    }
+
+    /** A member raises NOSPACE below 32 MiB, so its compaction finds less than that. */
+    private static void reclaimsWithLittleRoom(IntPredicate kept) throws IOException {
+        Files.delete(OTHER);
+        deleteStore();
+        try (Backend store = new RocksDbFactory().open(STORE)) {
+            Records.write(store, 0, 160);
+            ContractBatch compaction = new ContractBatch();
+            IntStream.range(0, 160 * Records.PER_MIB)
+                    .filter(kept.negate())
+                    .forEach(i -> compaction.delete(Bucket.KEY, Records.key(i)));
+            store.apply(compaction, Durability.SYNCED);
+            leaveFree(16);
+            store.reclaim();
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> DISK.toFile().getUsableSpace() > 80L << 20);
+            Records.write(store, 160, 170);
+        }
     }
 
     /** @param overlapping whether all files overlap, so that compactions have to rewrite them */
@@ -73,6 +102,10 @@ class FullDiskTest {
             assertThat(found).isBetween(committed.get(), committed.get() + 1);
             Records.write(store, found, found + 1);
         }
+        deleteStore();
+    }
+
+    private static void deleteStore() throws IOException {
         try (Stream<Path> files = Files.list(STORE)) {
             for (Path file : files.toList()) {
                 Files.delete(file);

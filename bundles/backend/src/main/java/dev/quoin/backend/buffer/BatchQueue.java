@@ -41,7 +41,10 @@ public final class BatchQueue {
     private long appliedCount;
     private long syncedCount;
     private long syncWanted;
-    private boolean reclaimWanted;
+
+    /** The number of the batch after which the engine is to reclaim space: it must have the deletions first. */
+    private long reclaimAfter = Long.MAX_VALUE;
+
     private boolean spilling;
     private boolean closing;
     private boolean ended;
@@ -211,7 +214,7 @@ public final class BatchQueue {
 
     public void wantReclaim() {
         locked(() -> {
-            reclaimWanted = true;
+            reclaimAfter = sealedCount + (current.isEmpty() ? 0 : 1);
             work.signal();
         });
     }
@@ -298,8 +301,8 @@ public final class BatchQueue {
         if (closing) {
             return new WriterWork.Stop();
         }
-        if (reclaimWanted) {
-            reclaimWanted = false;
+        if (appliedCount >= reclaimAfter) {
+            reclaimAfter = Long.MAX_VALUE;
             return new WriterWork.Reclaim();
         }
         return null;

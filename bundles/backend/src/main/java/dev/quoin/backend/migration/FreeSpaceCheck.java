@@ -8,8 +8,11 @@ import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.backend.buffer.WriterWork;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Whether a second store fits beside the first. A migration is refused only if it cannot fit. What an engine adds to the
@@ -30,6 +33,11 @@ public final class FreeSpaceCheck {
     /** The part of the heap that stores in memory may take, all together. */
     private static final long HEAP_PERCENT = 60;
 
+    /** For how long a defragmentation waits while the engine returns no space. */
+    private static final long RECLAIM_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final Disk disk;
     private final Path directory;
 
@@ -38,7 +46,7 @@ public final class FreeSpaceCheck {
         this.directory = directory;
     }
 
-    /** As {@link #require}, but lets a defragmentation begin whose size depends on a pending compaction: it is checked later. */
+    /** As {@link #require}, but lets a defragmentation begin for which a compaction may still make room: it is checked later. */
     public void requireAtStart(BackendFactory from, BackendFactory target, StateStore store)
             throws MoveRefusedException {
         try {
@@ -49,11 +57,38 @@ public final class FreeSpaceCheck {
                     return;
                 }
                 store.commit(Durability.BUFFERED);
+                if (from.name().equals(target.name()) && needsReclaimedSpace(store)) {
+                    return;
+                }
             } catch (BackendException e) {
                 throw new MoveRefusedException(
                         MoveRefusedException.Reason.NOT_SERVING, "the store failed: " + e.getMessage());
             }
             require(from, target, store);
+        }
+    }
+
+    /** Returns whether a copy does not fit now, but would if the engine returned the space of its deleted records. */
+    private boolean needsReclaimedSpace(StateStore store) {
+        long missing = store.sizeInUse() - usableBytes();
+        return store.durable() && missing > 0 && missing < store.sizeOnDisk() - store.sizeInUse();
+    }
+
+    /** Engines return space in the background, and an operator defragments right after the compaction. */
+    void awaitReclaimedSpace(StateStore store, WriterWork.BoundaryTask goingOn) throws BackendException {
+        if (!needsReclaimedSpace(store)) {
+            return;
+        }
+        store.reclaim();
+        long most = usableBytes();
+        long gained = System.nanoTime();
+        // The copy takes more than its records, so it does not begin as soon as those fit.
+        while (most < 2 * store.sizeInUse() && System.nanoTime() - gained < RECLAIM_NANOS_MAX) {
+            goingOn.run();
+            LockSupport.parkNanos(POLL_NANOS);
+            long usable = usableBytes();
+            gained = usable > most ? System.nanoTime() : gained;
+            most = Math.max(most, usable);
         }
     }
 

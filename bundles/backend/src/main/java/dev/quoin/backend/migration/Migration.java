@@ -268,6 +268,7 @@ public final class Migration implements StoreMove {
             moveToNextDirectory();
             return;
         }
+        dependencies.freeSpace().awaitReclaimedSpace(dependencies.store(), this::checkGoingOn);
         dependencies.freeSpace().require(target, target, dependencies.store());
         DefragmentationLog lines =
                 DefragmentationLog.begin(dependencies.directory().path(""), writer.sizes());
