@@ -93,7 +93,7 @@ public final class InProcessMember implements AutoCloseable {
     private void prepareFramework(BundleContext context) {
         activators.join(context);
         Runnable votes = () -> voting.complete(null);
-        if (plan.settings().joins()) {
+        if (plan.settings().joins() || plan.settings().listsMembers()) {
             offer(Runnable.class.getName(), votes, Map.of(ServiceRoles.PROPERTY, Joining.VOTING));
         } else {
             votes.run();
@@ -208,6 +208,11 @@ public final class InProcessMember implements AutoCloseable {
         return plan.settings().list(flag);
     }
 
+    /** Returns the member's data directory. */
+    public Path dataDirectory() {
+        return Path.of(plan.settings().text("data-dir"));
+    }
+
     /** Completes with the reason when the member fails or, after {@link #embed}, when its framework stops. */
     public CompletableFuture<String> failure() {
         return framework.failure().copy();
@@ -239,7 +244,7 @@ public final class InProcessMember implements AutoCloseable {
 
     /**
      * Completes when the member first serves on its ports, or with an {@link IllegalStateException} if it fails first.
-     * A member with {@code --join} must also have become a voter.
+     * A member with {@code --join} or {@code --members} must also have become a voter.
      */
     public CompletableFuture<Void> serving() {
         return serving.copy();

@@ -19,6 +19,7 @@ import dev.quoin.server.http.Versions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Registers the version, health and debug handlers. They stay registered, and report it, while the member is stopped. */
 @Component(
         property = {
+            "quoin.role=readiness",
             HttpHandler.PATHS + "=/version",
             HttpHandler.PATHS + "=/health",
             HttpHandler.PATHS + "=/debug/vars",
@@ -44,7 +46,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.LISTENERS + "=metrics",
             HttpHandler.LISTENERS + "=peer"
         })
-public final class ClientRoutes implements HttpHandler {
+public final class ClientRoutes implements HttpHandler, Supplier<CompletableFuture<String>> {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final HealthHandler health;
@@ -125,6 +127,12 @@ public final class ClientRoutes implements HttpHandler {
         } else {
             Responses.notFound(responder);
         }
+    }
+
+    /** Returns the errors of {@code /readyz} to the application that embeds the member, which shares only the JDK's types with it. */
+    @Override
+    public CompletableFuture<String> get() {
+        return ready.readiness();
     }
 
     /** Only {@code /version} waits, and only until the store is open. */

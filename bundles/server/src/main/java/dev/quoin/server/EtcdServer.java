@@ -36,6 +36,7 @@ import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.TickAdvance;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
+import dev.quoin.server.service.cluster.Departures;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -88,18 +89,31 @@ final class EtcdServer implements AutoCloseable {
         LevelSettings settings = new LevelSettings(options, level);
         state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options, checks);
         state.identify(release, booted.remote());
-        peers = new PeerPath(settings, dependencies, booted, state, checkpoints, this::removedFromCluster);
+        peers = new PeerPath(
+                settings,
+                dependencies,
+                booted,
+                state,
+                checkpoints,
+                toldBy -> removedFromCluster(),
+                this::heardOtherLeader);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus, observer::fatal);
 
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
-        quota = state.quota(options.storage().quotaBytes(), dependencies.meters());
+        quota = state.quota(options, dependencies.meters());
         SlowRequests slow = new SlowRequests(
                 dependencies.clock(), dependencies.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         MemberContext context = state.context(options, level, dependencies, headers, quota, loop(), peers);
-        services = new Services(context, state, txns, slow, peers.traffic());
+        services = new Services(
+                context,
+                state,
+                txns,
+                slow,
+                peers.traffic(),
+                new Departures.Ends(this::removedFromCluster, observer::reopen, observer::fatal));
 
         RequestPipeline pipeline = services.pipeline();
         Integrity.State checked = new Integrity.State(
@@ -318,7 +332,14 @@ final class EtcdServer implements AutoCloseable {
         services.fence();
     }
 
-    private void removedFromCluster(long reportedBy) {
+    /** A single voter gives way to a cluster that has a quorum and counts it as a member. Among several voters, it is unknown who is right. */
+    private void heardOtherLeader(String what) {
+        if (loop().leading() && state.membership().voters().size() == 1) {
+            services.cluster().departures().obsolete(what);
+        }
+    }
+
+    private void removedFromCluster() {
         events.removed();
     }
 

@@ -64,6 +64,9 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
         /** The data directory holds a database that is imported at the next start. Called repeatedly. */
         default void restartRequired() {}
+
+        /** The member has to close all its files, and open its data directory anew. */
+        default void reopen() {}
     }
 
     MemberEvents(
@@ -153,7 +156,11 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         // If this member leads, the delay lets the followers learn that its removal is committed.
         services.pipeline()
                 .timer()
-                .after(REMOVED_STOPS_AFTER_MILLIS, () -> observer.fatal(new RemovedException(REMOVED)));
+                .after(
+                        REMOVED_STOPS_AFTER_MILLIS,
+                        () -> services.cluster()
+                                .departures()
+                                .afterRemoval(() -> observer.fatal(new RemovedException(REMOVED))));
     }
 
     @Override

@@ -7,7 +7,9 @@ import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.http.Health;
+import dev.quoin.server.service.cluster.OwnMembership;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,18 @@ record MemberHealth(EtcdServer member) implements Health {
                     .timer()
                     .after(member.requestTimeoutMillis(), () -> first.complete(new MemberException(EtcdError.TIMEOUT)));
         }
+    }
+
+    @Override
+    public Optional<String> membershipProblem() {
+        return Optional.of(member.services().cluster().ownMembership())
+                .filter(OwnMembership::isActive)
+                .map(OwnMembership::problem);
+    }
+
+    @Override
+    public String growthWarning() {
+        return member.services().kv().growth().warning();
     }
 
     @Override

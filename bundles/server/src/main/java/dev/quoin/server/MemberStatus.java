@@ -3,11 +3,13 @@ package dev.quoin.server;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.bootstrap.ClusterSearch;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.RequestSource;
 import dev.quoin.server.http.Versions;
 import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.membership.PeerState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class MemberStatus implements RequestSource {
 
     private volatile ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
     private volatile String step = "starting";
+    private volatile @Nullable ClusterSearch search;
     private volatile EtcdRelease release;
 
     /** Null until the data directory has been read. */
@@ -94,12 +97,23 @@ final class MemberStatus implements RequestSource {
         clusterVersion = cluster;
     }
 
+    void searches(@Nullable ClusterSearch begun) {
+        search = begun;
+    }
+
+    /** Returns what a member without data reports to the others, until it runs or its start ends. */
+    Optional<PeerState> emptyState() {
+        return Optional.ofNullable(search).map(ClusterSearch::state);
+    }
+
     void started(EtcdServer server) {
+        search = null;
         running = server;
     }
 
     /** No request is admitted from now on. */
     void stopping() {
+        search = null;
         EtcdServer server = running;
         if (server != null) {
             clusterVersion = versions().orElseThrow().cluster();

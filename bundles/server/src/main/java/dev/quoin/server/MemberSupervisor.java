@@ -4,9 +4,13 @@ import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.Bootstrap;
+import dev.quoin.server.bootstrap.ClusterSearch;
 import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.bootstrap.ObsoleteData;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.http.ProbeHandler;
 import dev.quoin.server.membership.EtcdRelease;
 import java.io.IOException;
 import java.util.Objects;
@@ -181,6 +185,10 @@ final class MemberSupervisor {
         EtcdServer opened;
         try {
             opened = run.open();
+        } catch (ObsoleteData.FoundException e) {
+            DIRECTORY.release();
+            run.restartIf(State.STARTING);
+            return;
         } catch (BootException | IOException | RuntimeException | LinkageError e) {
             // A LinkageError: a bundle that was updated in the running process does not fit the others.
             DIRECTORY.release();
@@ -260,17 +268,31 @@ final class MemberSupervisor {
             }
         }
 
+        /** Returns the place of a member with {@code --members} and without data, for as long as it takes to find; else null. */
+        private ClusterSearch.@Nullable Found search() throws IOException, BootException {
+            Bootstrap bootstrap = ServerLifecycle.bootstrap(startOptions, dependencies, () -> !is(State.STARTING));
+            ClusterSearch search = bootstrap.prepare().orElse(null);
+            status.searches(search);
+            if (search == null) {
+                return null;
+            }
+            status.identified(status.release(), "");
+            step(ProbeHandler.SEARCHING + ": " + search.waitingFor());
+            return bootstrap.await(search, reason -> step(ProbeHandler.SEARCHING + ": " + reason));
+        }
+
         EtcdServer open() throws IOException, BootException {
+            ClusterSearch.Found found = search();
             if (dependencies.logs().exists(startOptions.directory().wal())) {
                 step("reading the data directory");
             } else {
-                step("bootstrapping the cluster, or joining it");
+                step(ProbeHandler.SEARCHING);
                 status.identified(status.release(), "");
             }
             KeptIndex kept = new KeptIndex(dependencies.keyValues(), startOptions.directory(), dependencies.disk());
             index = kept;
             EtcdServer opened =
-                    ServerLifecycle.open(startOptions, dependencies.with(kept), this, () -> !is(State.STARTING));
+                    ServerLifecycle.open(startOptions, dependencies.with(kept), this, () -> !is(State.STARTING), found);
             try {
                 step("comparing its data with the other members");
                 opened.checkData();
@@ -359,6 +381,13 @@ final class MemberSupervisor {
             if (restartIf(State.RUNNING)) {
                 LOG.info("found a database to import; restarting the member");
             }
+        }
+
+        @Override
+        public void reopen() {
+            // Without an index, nothing is left open for the next run.
+            index = null;
+            restartIf(State.RUNNING);
         }
 
         private boolean restartIf(State expected) {

@@ -15,6 +15,7 @@ import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.NoPeers;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.peers.Peers;
+import dev.quoin.server.peers.UnknownSenders;
 import dev.quoin.server.raft.HeartbeatMonitor;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.Transport;
@@ -56,7 +57,8 @@ final class PeerPath implements AutoCloseable {
             Booted booted,
             ReplicatedState state,
             Checkpoints checkpoints,
-            Peers.Removal removal) {
+            Peers.Removal removal,
+            Consumer<String> otherLeader) {
         this.options = settings.options();
         this.dependencies = dependencies;
         // Keeping booted itself would keep its entries and its v2 tree on the heap.
@@ -65,8 +67,17 @@ final class PeerPath implements AutoCloseable {
         this.joined = booted.remote();
         this.state = state;
         traffic = new AppendTraffic(options.name(), booted.memberId(), dependencies.clock());
-        peers = new Peers(booted.memberId(), state.membership(), removal, traffic);
+
         MemberInquiry inquiry = new MemberInquiry(requests(), booted.clusterId(), options.inquiryTimeout());
+        UnknownSenders unknown = new UnknownSenders(
+                memberId,
+                clusterId,
+                booted.memberIds(dependencies.rafts()),
+                state.membership(),
+                inquiry,
+                dependencies.clock(),
+                otherLeader);
+        peers = new Peers(memberId, state.membership(), removal, traffic, unknown);
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), dependencies.disk());
         sender = new SnapshotSender(

@@ -4,6 +4,9 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.server.http.QuoinHandlers;
+import dev.quoin.server.http.Responses;
+import dev.quoin.server.membership.PeerState;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -35,8 +38,12 @@ public final class PeerRoutes implements HttpHandler {
     public void handle(HttpRequest request, HttpResponder responder) {
         MemberComponent bound = member;
         EtcdServer running = bound == null ? null : bound.status().running();
+        Optional<PeerState> empty =
+                bound == null ? Optional.empty() : bound.status().emptyState();
         if (running != null) {
             running.services().answerPeer(request, responder);
+        } else if (empty.isPresent() && request.path().equals(PeerState.PATH)) {
+            responder.respond(200, Responses.JSON, empty.get().json());
         } else {
             responder.respond(503, "text/plain; charset=utf-8", "etcdserver: server stopped\n");
         }

@@ -35,6 +35,7 @@ import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.snapshot.CurrentState;
 import dev.quoin.server.snapshot.State;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,7 +150,7 @@ record ReplicatedState(
     }
 
     /** The limits of this state, on disk and in the heap of this process. */
-    Quota quota(long bytes, Meters meters) {
+    Quota quota(MemberOptions options, Meters meters) {
         HeapLimit.Dependencies dependencies = new HeapLimit.Dependencies(
                 this::keyValues,
                 () -> store().durable() ? 0 : store().sizeOnDisk(),
@@ -158,7 +159,10 @@ record ReplicatedState(
                 alarms);
         HeapLimit heap = new HeapLimit(dependencies, MemberJvm.heapBytes());
         heap.observe(meters);
-        return new Quota(bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().totalSize(), heap);
+        // The engines reuse freed space, so a member without an operator is spared etcd's defragmentation.
+        LongSupplier size = options.isListed() ? () -> store().sizeInUse() : () -> store().totalSize();
+        return new Quota(
+                options.storage().quotaBytes(), () -> membership.appliesFrom(CompatibilityLevel.V3_5), size, heap);
     }
 
     /**

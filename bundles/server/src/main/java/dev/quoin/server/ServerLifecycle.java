@@ -5,6 +5,8 @@ import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
+import dev.quoin.server.bootstrap.ClusterSearch;
+import dev.quoin.server.bootstrap.ObsoleteData;
 import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,21 +27,32 @@ final class ServerLifecycle {
 
     private ServerLifecycle() {}
 
+    /** Returns the bootstrap whose {@link Bootstrap#prepare} precedes {@link #open}. */
+    static Bootstrap bootstrap(MemberOptions options, MemberDependencies dependencies, BooleanSupplier closing) {
+        return new Bootstrap(
+                options,
+                dependencies,
+                new Checkpoints(options.directory(), dependencies.disk(), dependencies.images()),
+                closing);
+    }
+
     /**
      * Opens the directory, rebuilding what is damaged. Blocks as long as that takes; needs no framework.
      *
+     * @param found the result of the search, if {@link Bootstrap#prepare} has returned one
      * @param closing whether the result is no longer wanted
      */
     static EtcdServer open(
             MemberOptions options,
             MemberDependencies dependencies,
             MemberEvents.Observer observer,
-            BooleanSupplier closing)
+            BooleanSupplier closing,
+            ClusterSearch.@Nullable Found found)
             throws IOException, BootException {
         Checkpoints checkpoints = new Checkpoints(options.directory(), dependencies.disk(), dependencies.images());
         Bootstrap bootstrap = new Bootstrap(options, dependencies, checkpoints, closing);
         try {
-            return build(options, dependencies, bootstrap.boot(), checkpoints, observer);
+            return build(options, dependencies, bootstrap.boot(found), checkpoints, observer);
         } catch (DamagedStoreException | CorruptRecordException e) {
             if (closing.getAsBoolean()) {
                 throw e;
@@ -59,6 +73,7 @@ final class ServerLifecycle {
             EtcdRelease release = booted.release(options);
             StateChecks checks = new StateChecks(options, release, dependencies);
             checks.checkDirectory(booted);
+            new ObsoleteData(options, dependencies).refuseDuplicate(booted);
             observer.identified(
                     release,
                     booted.clusterVersion()

@@ -10,12 +10,15 @@ import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
 import dev.quoin.server.membership.MemberInquiry;
+import dev.quoin.server.membership.PeerState;
+import dev.quoin.server.membership.PeerSurvey;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
 import dev.quoin.server.service.auth.AuthModule;
 import dev.quoin.server.service.cluster.ClusterModule;
+import dev.quoin.server.service.cluster.Departures;
 import dev.quoin.server.service.cluster.PeerAuthorization;
 import dev.quoin.server.service.kv.KvModule;
 import dev.quoin.server.service.lease.LeaseModule;
@@ -24,6 +27,7 @@ import dev.quoin.server.service.maintenance.MaintenanceModule;
 import dev.quoin.server.service.v2.V2Module;
 import dev.quoin.server.status.LocalMember;
 import dev.quoin.server.status.StatusMonitor;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -44,13 +48,20 @@ final class Services {
     private final PeerHandlers peerHandlers;
     private final QuoinHandlers quoinHandlers;
 
-    Services(MemberContext member, ReplicatedState state, TxnApplier txns, SlowRequests slow, AppendTraffic traffic) {
+    Services(
+            MemberContext member,
+            ReplicatedState state,
+            TxnApplier txns,
+            SlowRequests slow,
+            AppendTraffic traffic,
+            Departures.Ends ends)
+            throws IOException {
         this.member = member;
         Authorizer authorizer = state.authorizer();
         Predicate<Version> allowed = version -> state.checks().allowsClusterVersion(version, state.tree());
 
         pipeline = new RequestPipeline(member, authorizer);
-        cluster = new ClusterModule(member, pipeline, allowed);
+        cluster = new ClusterModule(member, pipeline, allowed, ends);
         auth = new AuthModule(member, pipeline, authorizer, cluster.protocols());
         kv = new KvModule(member, pipeline, txns, slow);
         leases = new LeaseModule(member, pipeline, cluster.protocols());
@@ -86,14 +97,20 @@ final class Services {
         leases.start();
         v2.start();
         auth.start();
-        cluster.start();
+        cluster.start(ready);
+        kv.start(ready);
         maintenance.start(ready);
         kv.scheduleCompaction(member.options().compaction());
     }
 
     /** Answers another member's HTTP request. Runs on an event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
-        if (request.path().startsWith(QuoinHandlers.PATH) && !request.path().equals(RenewalBatches.PATH)) {
+        if (request.path().equals(PeerState.PATH)) {
+            cluster.ownState().handle(request, responder);
+        } else if (request.path().equals(PeerSurvey.JOIN_PATH)) {
+            cluster.admissions().handle(request, responder, auth.service());
+        } else if (request.path().startsWith(QuoinHandlers.PATH)
+                && !request.path().equals(RenewalBatches.PATH)) {
             quoinHandlers.handle(request, responder);
         } else {
             PeerAuthorization.check(auth.service(), request, responder, () -> peerHandlers.handle(request, responder));

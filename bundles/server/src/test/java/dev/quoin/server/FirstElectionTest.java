@@ -88,7 +88,8 @@ final class FirstElectionTest {
                 new StandingTimers(new ThreadExecutors(), timers),
                 usual.random(),
                 null);
-        EtcdServer member = ServerLifecycle.open(Flags.options(settings), dependencies, new Witness(), () -> false);
+        EtcdServer member =
+                ServerLifecycle.open(Flags.options(settings), dependencies, new Witness(), () -> false, null);
         member.start();
         return member;
     }

@@ -45,7 +45,7 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
                 new Random(0),
                 null);
         Checkpoints checkpoints = new Checkpoints(options.directory(), disk, dependencies.images());
-        return new OpenedDirectory(new Bootstrap(options, dependencies, checkpoints, () -> false).boot());
+        return new OpenedDirectory(new Bootstrap(options, dependencies, checkpoints, () -> false).boot(null));
     }
 
     @Override

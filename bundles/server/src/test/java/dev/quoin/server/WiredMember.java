@@ -107,7 +107,7 @@ final class WiredMember implements AutoCloseable {
         this.stalling = disk;
         MemberDependencies dependencies = dependencies(disk, network, backend, meters, auth);
         authenticators = dependencies.authenticators();
-        member = ServerLifecycle.open(Flags.options(settings), dependencies, observer(), () -> false);
+        member = ServerLifecycle.open(Flags.options(settings), dependencies, observer(), () -> false, null);
     }
 
     /** What such a member is made of. */

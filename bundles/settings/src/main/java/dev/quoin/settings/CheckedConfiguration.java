@@ -3,6 +3,7 @@ package dev.quoin.settings;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.ListedDefaults;
 import dev.quoin.settings.flags.Settings;
 import dev.quoin.settings.flags.Spellings;
 import java.lang.reflect.Array;
@@ -104,6 +105,21 @@ final class CheckedConfiguration {
         spellings.initialCluster();
         for (String name : List.of("auto-compaction-retention", "auto-compaction-mode", "initial-cluster")) {
             values.computeIfPresent(name, (same, written) -> settings.value(name));
+        }
+        if (settings.listsMembers()) {
+            addListedDefaults();
+        }
+    }
+
+    private void addListedDefaults() {
+        try {
+            new ListedDefaults(settings).apply();
+            values.put("auto-compaction-retention", settings.text("auto-compaction-retention"));
+            for (String name : List.of("initial-advertise-peer-urls", "advertise-client-urls")) {
+                values.put(name, settings.list(name).toArray(new String[0]));
+            }
+        } catch (FlagValueException e) {
+            errors.add("members: " + printable(e.getMessage()));
         }
     }
 

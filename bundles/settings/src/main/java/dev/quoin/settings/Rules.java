@@ -46,7 +46,9 @@ final class Rules {
             settings.clear("initial-cluster");
         }
         Constraints constraints = new Constraints(settings);
-        check("initial-cluster|join|discovery(-srv|-endpoints|-token)?", constraints::bootstrap);
+        check(
+                "initial-cluster(-state)?|members|force-new-cluster|join|discovery(-srv|-endpoints|-token)?",
+                constraints::bootstrap);
         check("heartbeat-interval|election-timeout", constraints::timing);
         check("auto-compaction-mode", constraints::compaction);
         check("feature-gates|.*lease-checkpoint.*", constraints::leaseCheckpoints);

@@ -42,7 +42,9 @@ final class Completion {
 
     /** Applies a rule that etcd has for flags, but not for a configuration file. Runs before validation. */
     void completeCommandLine() {
-        if (settings.isExplicit("listen-client-urls") && !settings.isExplicit("advertise-client-urls")) {
+        if (settings.isExplicit("listen-client-urls")
+                && !settings.isExplicit("advertise-client-urls")
+                && !settings.listsMembers()) {
             settings.clear("advertise-client-urls");
         }
     }
@@ -61,10 +63,16 @@ final class Completion {
                 settings.replace("log-outputs", settings.list("log-output"));
             }
         }
+        if (settings.isOn("join-replace") && !settings.joins() && !settings.listsMembers()) {
+            log.write(
+                    LogLevel.WARN,
+                    "--join-replace has no effect without --join or --members: this member would bootstrap a new cluster if it lost its data");
+        }
         boolean discovered = !settings.text("discovery").isEmpty()
                 || !settings.text("discovery-srv").isEmpty()
                 || !settings.list("discovery-endpoints").isEmpty()
-                || settings.joins();
+                || settings.joins()
+                || settings.listsMembers();
         if (discovered && !settings.isExplicit("initial-cluster")) {
             settings.clear("initial-cluster");
         }
@@ -76,7 +84,7 @@ final class Completion {
     void nameMember() {
         String name = settings.text("name");
         List<String> peerUrls = settings.list("initial-advertise-peer-urls");
-        if (!name.equals(DEFAULT_NAME) && !settings.isExplicit("initial-cluster")) {
+        if (!name.equals(DEFAULT_NAME) && !settings.listsMembers() && !settings.isExplicit("initial-cluster")) {
             settings.replace("initial-cluster", InitialCluster.of(name, peerUrls));
         }
         if (settings.text("data-dir").isEmpty()) {

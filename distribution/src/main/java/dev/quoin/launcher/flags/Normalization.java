@@ -4,6 +4,7 @@ import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Level;
+import dev.quoin.settings.flags.ListedDefaults;
 import dev.quoin.settings.flags.Settings;
 import dev.quoin.settings.flags.Spellings;
 import java.util.List;
@@ -31,6 +32,7 @@ final class Normalization {
         Spellings spellings = new Spellings(settings, warning -> log.write(LogLevel.WARN, warning));
         try {
             spellings.retention();
+            new ListedDefaults(settings).apply();
         } catch (FlagValueException e) {
             throw new Refusal(Form.FATAL, String.valueOf(e.getMessage()));
         }

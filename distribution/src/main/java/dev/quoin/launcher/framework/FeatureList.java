@@ -69,11 +69,14 @@ public final class FeatureList {
         return names(content.toString());
     }
 
-    /** Adds the features without which a member that has public keys, or {@code --join}, would never serve. */
+    /** Adds the features without which a member that has public keys, {@code --members} or {@code --join} would never serve. */
     public static List<String> withImplied(List<String> chosen, Settings settings) {
         Set<String> all = new LinkedHashSet<>(chosen);
         if (!settings.list("deploy-public-keys").stream().allMatch(String::isBlank)) {
             all.add("deploy");
+        }
+        if (settings.listsMembers()) {
+            all.add("cluster");
         }
         if (settings.joins()) {
             all.addAll(List.of("cluster", "discovery"));

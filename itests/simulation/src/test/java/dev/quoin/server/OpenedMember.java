@@ -29,6 +29,7 @@ import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.ClusterSearch;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.MemberConfig;
@@ -88,11 +89,42 @@ public final class OpenedMember {
      * @param settings flags by their names in {@link MemberConfig}; defaults for the others
      */
     public static OpenedMember open(
-            Map<String, Object> settings, Context context, Runnable ready, Consumer<Throwable> fatal)
+            Map<String, Object> settings,
+            Context context,
+            ClusterSearch.Found found,
+            Runnable reopen,
+            Consumer<Throwable> fatal)
             throws IOException, BootException {
         MemberOptions options = Flags.options(settings);
+        MemberEvents.Observer observer = new MemberEvents.Observer() {
+            @Override
+            public void ready() {}
+
+            @Override
+            public void reopen() {
+                reopen.run();
+            }
+
+            @Override
+            public void fatal(Throwable cause) {
+                fatal.accept(cause);
+            }
+        };
+        return new OpenedMember(
+                ServerLifecycle.open(options, dependencies(options, context), observer, () -> false, found));
+    }
+
+    /** Does what precedes {@link #open}, and returns the search whose result it needs, if any. */
+    public static Optional<ClusterSearch> prepare(Map<String, Object> settings, Context context)
+            throws IOException, BootException {
+        MemberOptions options = Flags.options(settings);
+        return ServerLifecycle.bootstrap(options, dependencies(options, context), () -> false)
+                .prepare();
+    }
+
+    private static MemberDependencies dependencies(MemberOptions options, Context context) {
         KeptIndex index = new KeptIndex(context.keyValues(), options.directory(), context.disk());
-        MemberDependencies dependencies = new MemberDependencies(
+        return new MemberDependencies(
                 context.rafts(),
                 context.logs(),
                 new DurableSnapshotFiles(context.disk(), context.clock()),
@@ -108,18 +140,19 @@ public final class OpenedMember {
                 context.random(),
                 new BucketAuthStores(
                         context.clock(), () -> new Random(context.clock().nanos())));
-        MemberEvents.Observer observer = new MemberEvents.Observer() {
-            @Override
-            public void ready() {
-                ready.run();
-            }
+    }
 
-            @Override
-            public void fatal(Throwable cause) {
-                fatal.accept(cause);
-            }
-        };
-        return new OpenedMember(ServerLifecycle.open(options, dependencies, observer, () -> false));
+    public long clusterId() {
+        return member.headers().clusterId();
+    }
+
+    /** Returns why the readiness check {@code membership} fails, or the empty string. */
+    public String membershipProblem() {
+        return member.services().cluster().ownMembership().problem();
+    }
+
+    public String growthWarning() {
+        return member.services().kv().growth().warning();
     }
 
     /** This member as the v3 services see it. */

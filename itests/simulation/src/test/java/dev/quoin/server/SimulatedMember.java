@@ -66,7 +66,7 @@ public final class SimulatedMember implements AutoCloseable {
                 new ThreadExecutors(),
                 new Random(),
                 null);
-        member = ServerLifecycle.open(options(snapshotCount), dependencies, observer(), () -> false);
+        member = ServerLifecycle.open(options(snapshotCount), dependencies, observer(), () -> false, null);
     }
 
     private MemberEvents.Observer observer() {

@@ -13,10 +13,12 @@ import dev.quoin.env.fixture.Toll;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.server.OpenedMember;
 import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.ClusterSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,7 @@ final class Machine {
 
     private final World world;
     private final String name;
-    private final String peerUrl;
+    private final MachineAddress address;
     private final Random random;
     private final MachineClock clock;
     private final Pace pace;
@@ -39,6 +41,8 @@ final class Machine {
     private CrashableDisk platter = new CrashableDisk();
     private String initialCluster = "";
     private String initialState = "new";
+    private Map<String, Object> moreFlags = Map.of();
+    private @Nullable ClusterSearch search;
     private long id;
     private boolean inService;
     private boolean hasRun;
@@ -62,7 +66,7 @@ final class Machine {
     Machine(World world, String name, Random random) {
         this.world = world;
         this.name = name;
-        this.peerUrl = "http://" + name + ":2380";
+        this.address = new MachineAddress(name);
         this.random = random;
         this.clock = new MachineClock(world.scheduler(), world.tally(), random.nextInt(400) - 200);
         this.pace = new Pace(world.tally(), new Random(random.nextLong()));
@@ -78,6 +82,32 @@ final class Machine {
         hasRun = false;
         removed = false;
         start();
+    }
+
+    /** Puts it into service with flags that never change, such as {@code --members}. */
+    void commission(Map<String, Object> flags, int afterMillis) {
+        moreFlags = flags;
+        inService = true;
+        world.scheduler().afterMillis(afterMillis, this::start);
+    }
+
+    /** It comes back with an empty disk. The result brings the former disk back, without its store. */
+    Runnable unmountDisk() {
+        crash(Crash.KEEP_UNSYNCED);
+        CrashableDisk former = platter;
+        wipe();
+        return () -> {
+            crash(Crash.KEEP_UNSYNCED);
+            wipe();
+            platter = former;
+        };
+    }
+
+    /** It comes back with an empty disk. */
+    void loseDisk(int restartMillis) {
+        crash(Crash.LOSE_UNSYNCED, restartMillis);
+        formerIds.add(id);
+        wipe();
     }
 
     /** Takes it out of service; what it held is wiped. */
@@ -127,17 +157,53 @@ final class Machine {
                 executors,
                 new Random(random.nextLong()));
         try {
-            OpenedMember opened = OpenedMember.open(
-                    world.settings()
-                            .flags(
-                                    name,
-                                    peerUrl,
-                                    initialCluster,
-                                    initialState,
-                                    world.levels().of(this)),
-                    context,
-                    () -> {},
-                    cause -> gaveUp(born, cause));
+            search = OpenedMember.prepare(flags(), context).orElse(null);
+        } catch (BootException | IOException | RuntimeException e) {
+            refused(born, e);
+            return;
+        }
+        if (search == null) {
+            open(born, context, null);
+        } else {
+            search(born, context);
+        }
+    }
+
+    private Map<String, Object> flags() {
+        Map<String, Object> flags = world.settings()
+                .flags(
+                        name,
+                        peerUrl(),
+                        initialCluster,
+                        initialState,
+                        world.levels().of(this));
+        flags.putAll(moreFlags);
+        return flags;
+    }
+
+    /** Other events pass between a round's answers and its decision, and between the decision and the start. */
+    private void search(MemberProcess born, OpenedMember.Context context) {
+        var unused = search.ask()
+                .thenAccept(answers -> later(born, random.nextInt(100), () -> {
+                    try {
+                        search.decide(answers)
+                                .ifPresentOrElse(
+                                        found -> later(born, random.nextInt(500), () -> open(born, context, found)),
+                                        () -> later(born, ClusterSearch.PAUSE_MILLIS, () -> search(born, context)));
+                    } catch (BootException | IOException e) {
+                        refused(born, e);
+                    }
+                }));
+    }
+
+    private void later(MemberProcess born, long millis, Runnable task) {
+        world.scheduler().at(world.scheduler().now() + TimeUnit.MILLISECONDS.toNanos(millis), born, task);
+    }
+
+    private void open(MemberProcess born, OpenedMember.Context context, ClusterSearch.@Nullable Found found) {
+        search = null;
+        try {
+            OpenedMember opened = OpenedMember.open(flags(), context, found, born::die, cause -> gaveUp(born, cause));
             if (formerIds.contains(opened.id())) {
                 // It joined by the list of a member that lags. Who starts one so breaks Raft's assumptions, in etcd
                 // too.
@@ -343,6 +409,7 @@ final class Machine {
         if (store.crash(random)) {
             world.tally().count(Fault.STORE_BEHIND);
         }
+        search = null;
         process = null;
         member = null;
         raft = null;
@@ -411,7 +478,21 @@ final class Machine {
     }
 
     String peerUrl() {
-        return peerUrl;
+        return address.advertisedUrl();
+    }
+
+    MachineAddress address() {
+        return address;
+    }
+
+    boolean listed() {
+        return moreFlags.containsKey("members");
+    }
+
+    /** The search of a listed member that has no data. */
+    @Nullable
+    ClusterSearch search() {
+        return search;
     }
 
     MachineClock clock() {
@@ -454,7 +535,8 @@ final class Machine {
     public String toString() {
         String state = process == null ? "down" : process.stopped() ? "stopped" : "up";
         return name + " " + world.levels().of(this) + " " + state + (member == null ? "" : " " + member) + " "
-                + (raft == null ? "" : raft.status());
+                + (raft == null ? "" : raft.status()) + (search == null ? "" : search.waitingFor())
+                + (listed() && member != null ? " " + member.members() + member.membershipProblem() : "");
     }
 
     private final class Transports implements PeerTransports {

@@ -1,11 +1,14 @@
 package dev.quoin.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.server.OpenedMember;
+import dev.quoin.server.membership.PeerState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -35,17 +38,25 @@ final class MachineRequests implements PeerRequests {
     public CompletableFuture<PeerResponse> send(PeerRequest request) {
         CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
         Machine target = world.machineAt(List.of(request.peerUrl()));
-        if (here.member() == null) {
+        if (target != null && !target.address().isAt(List.of(request.peerUrl()))) {
+            return CompletableFuture.failedFuture(noAnswer(request));
+        }
+        if (here.member() == null && here.search() == null) {
             sendAndWait(request, target, answer);
             return answer;
         }
         if (target != null) {
             world.network().carry(here, target, false, () -> {
+                Consumer<PeerResponse> back = response -> world.network().carry(target, here, false, () -> {
+                    if (!here.listed() || process.alive()) {
+                        answer.complete(response);
+                    }
+                });
                 if (target.member() != null) {
-                    ask(
-                            target.member(),
-                            request,
-                            response -> world.network().carry(target, here, false, () -> answer.complete(response)));
+                    ask(target.member(), request, back);
+                } else if (target.search() != null && request.path().startsWith(PeerState.PATH)) {
+                    back.accept(new PeerResponse(
+                            200, Map.of(), target.search().state().json().getBytes(UTF_8)));
                 }
             });
         }

@@ -146,6 +146,10 @@ final class MachineStore implements ActiveBackend {
 
     @Override
     public boolean exists(Path snapDirectory) {
+        if (disk != null && !disk.exists(snapDirectory)) {
+            // The store went with its directory, which was set aside.
+            wipe();
+        }
         return kept != null;
     }
 

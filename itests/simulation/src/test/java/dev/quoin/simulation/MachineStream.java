@@ -39,13 +39,17 @@ final class MachineStream {
         if (!flows()) {
             boolean lost = source != null;
             source = null;
-            boolean left = world.network().carry(here, target, false, this::arrive);
+            boolean left = reader.canDial(remote) && world.network().carry(here, target, false, this::arrive);
             if (lost || !left) {
                 reader.inactive(remote);
             }
         }
         long pause = here.clock().trueNanos(TimeUnit.MILLISECONDS.toNanos(REDIAL_MILLIS));
         world.scheduler().at(world.scheduler().now() + pause, process, this::dial);
+    }
+
+    boolean isRead() {
+        return !closed && process.alive();
     }
 
     void close() {

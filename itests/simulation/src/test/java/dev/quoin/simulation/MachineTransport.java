@@ -26,7 +26,11 @@ final class MachineTransport implements PeerTransport {
     private static final int PART_BYTES = 4_096;
 
     /** {@code stream} is null where it is only known as a sender. */
-    private record Peer(@Nullable Machine machine, @Nullable MachineStream stream) {}
+    private record Peer(@Nullable Machine machine, @Nullable MachineStream stream, List<String> urls) {
+        boolean canBeDialed() {
+            return machine != null && machine.address().isAt(urls);
+        }
+    }
 
     private final World world;
     private final Machine here;
@@ -58,9 +62,16 @@ final class MachineTransport implements PeerTransport {
             world.traps().sent(here, message);
             Machine target = peer.machine();
             boolean left = target != null
+                    && (peer.canBeDialed() || isReachedBy(message.to()))
                     && world.network()
                             .carry(here, target, message.type() != MessageType.PROP, () -> arrive(target, message));
-            reachable(message.to(), left);
+            // A process with another ID, or with none yet, refuses the message.
+            reachable(
+                    message.to(),
+                    left
+                            && (!here.listed()
+                                    || (target.transport() != null
+                                            && target.transport().local.memberId() == message.to())));
         }
     }
 
@@ -76,7 +87,12 @@ final class MachineTransport implements PeerTransport {
     /** At the other machine, in its process. */
     private void arrive(Machine target, Message message) {
         MachineTransport there = target.transport();
-        if (there == null || there.local.memberId() != message.to() || there.local.clusterId() != local.clusterId()) {
+        if (there == null || there.local.clusterId() != local.clusterId()) {
+            return;
+        }
+        if (there.local.memberId() != message.to()) {
+            // Like rafthttp, this leaves the refusal to the member.
+            there.receiver.received(message);
             return;
         }
         if (there.receiver.removed(local.memberId())) {
@@ -100,7 +116,7 @@ final class MachineTransport implements PeerTransport {
         Peer peer = peers.get(to);
         String mediaType = cargo.mediaType();
         byte[] state = bytes(cargo);
-        Machine target = peer == null ? null : peer.machine();
+        Machine target = peer == null || !peer.canBeDialed() ? null : peer.machine();
         if (target == null || closed || state == null || !snapshotsUnderWay.add(to)) {
             later(() -> receiver.snapshotSent(to, false));
             return;
@@ -172,18 +188,21 @@ final class MachineTransport implements PeerTransport {
         Machine machine = world.machineAt(peerUrls);
         Peer known = peers.get(id);
         boolean same = known != null && known.stream() != null && known.machine() == machine;
+        if (same) {
+            peers.put(id, new Peer(machine, known.stream(), peerUrls));
+        }
         if (closed || id == local.memberId() || machine == null || same) {
             return;
         }
         removePeer(id);
         MachineStream stream = new MachineStream(world, here, process, this, id, machine);
-        peers.put(id, new Peer(machine, stream));
+        peers.put(id, new Peer(machine, stream, peerUrls));
         stream.dial();
     }
 
     @Override
     public void putRemote(long id, List<String> peerUrls) {
-        peers.putIfAbsent(id, new Peer(world.machineAt(peerUrls), null));
+        peers.putIfAbsent(id, new Peer(world.machineAt(peerUrls), null, peerUrls));
     }
 
     @Override
@@ -211,6 +230,15 @@ final class MachineTransport implements PeerTransport {
     void feed(long id, MachineStream stream) {
         readers.put(id, stream);
         active(id);
+    }
+
+    boolean canDial(long id) {
+        return peers.get(id).canBeDialed();
+    }
+
+    @Override
+    public boolean isReachedBy(long id) {
+        return readers.containsKey(id) && readers.get(id).isRead();
     }
 
     boolean feeds(long id, MachineStream stream) {

@@ -67,6 +67,12 @@ final class RaftInvariants {
         this.onCommit = onCommit;
     }
 
+    /** The entries so far may rightly be replaced by others. */
+    void forgetLogs() {
+        entries.clear();
+        committed.clear();
+    }
+
     /** A member's process is gone. */
     void forget(Raft raft) {
         seen.remove(raft);

@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The reasons for which a simulation fails. */
 enum Violation {
+    /** Copies with the same list of members belong to different clusters. */
+    TWO_CLUSTERS,
     /** Two members lead in one term. */
     TWO_LEADERS,
     /** Two logs have an entry of the same index and term, and differ there or just before. */

@@ -172,7 +172,7 @@ final class World {
         initialMembers.forEach(machine -> machine.commission(cluster, "new"));
     }
 
-    private void startClients() {
+    void startClients() {
         clients.forEach(Client::start);
         watchers.forEach(Watcher::start);
         holders.forEach(LeaseHolder::start);
@@ -292,14 +292,14 @@ final class World {
 
     /** Whether a member may stop by itself. */
     boolean expectsEnd(Throwable cause) {
-        return settings.reconfigures()
+        return (settings.reconfigures() || machines.get(0).listed())
                 && String.valueOf(cause.getMessage()).contains("permanently removed from the cluster");
     }
 
     @Nullable
     Machine machineAt(List<String> peerUrls) {
         return machines.stream()
-                .filter(machine -> peerUrls.contains(machine.peerUrl()))
+                .filter(machine -> machine.address().wasEverAt(peerUrls))
                 .findFirst()
                 .orElse(null);
     }

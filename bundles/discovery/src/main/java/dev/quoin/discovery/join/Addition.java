@@ -35,6 +35,9 @@ public final class Addition {
     /** A predecessor counts as down once it has been silent for this long. */
     static final long DOWN_SECONDS = 5;
 
+    /** Another learner of {@code --join} counts as abandoned after this silence, which outlasts a restart. */
+    static final long ABANDONED_SECONDS = 30;
+
     /** The check of the peers also fails while they have not applied the latest change. */
     private static final long CHECK_SECONDS_MAX = 30;
 
@@ -46,11 +49,15 @@ public final class Addition {
     private final boolean replaces;
     private final Newcomer self;
 
-    /** When each predecessor was first found silent, by its ID. */
+    /** When each predecessor or learner was first found silent, by its ID. */
     private final Map<Long, Long> silentSince = new HashMap<>();
 
     private OptionalLong firstFailedCheck = OptionalLong.empty();
     private boolean askedToAdd;
+
+    /** The members that had no room for another learner. Each request to add one is an entry in the log. */
+    private List<Member> full = List.of();
+
     private String logged = "";
     private long loggedAt;
 
@@ -76,7 +83,7 @@ public final class Addition {
                 }
             } catch (StatusRuntimeException e) {
                 requireTemporary(e);
-                waitFor(Refusals.text(e) + advice(e, view.orElseThrow()));
+                waitFor(Refusals.text(e) + advice(e));
                 // That member may be the only one that lacks a connection to another.
                 Collections.rotate(endpoints, -1);
             }
@@ -137,17 +144,53 @@ public final class Addition {
             replace(view, predecessor.get(), peers);
         } else if (own.isPresent()) {
             return passes(view, own.get(), peers);
+        } else if (view.members().equals(full)) {
+            awaitLearners(view);
         } else {
-            askedToAdd = true;
-            MemberAddRequest request = MemberAddRequest.newBuilder()
-                    .addAllPeerURLs(self.peerUrls())
-                    .setIsLearner(true)
-                    .build();
+            add(view);
+        }
+        return false;
+    }
+
+    private void add(View view) throws InterruptedException {
+        JoinLease lease = new JoinLease(calls, view.endpoint(), self.peerUrls());
+        if (!lease.exists()) {
+            lease.grant();
+        }
+        askedToAdd = true;
+        MemberAddRequest request = MemberAddRequest.newBuilder()
+                .addAllPeerURLs(self.peerUrls())
+                .setIsLearner(true)
+                .build();
+        try {
             Member added = calls.call(view.endpoint(), ClusterGrpc.getMemberAddMethod(), request)
                     .getMember();
             LOG.info("added this member to the cluster as the learner {}", Long.toHexString(added.getID()));
+        } catch (StatusRuntimeException e) {
+            if (!Refusals.text(e).contains("too many learner")) {
+                throw e;
+            }
+            lease.revoke();
+            full = view.members().stream().anyMatch(Member::getIsLearner) ? view.members() : List.of();
         }
-        return false;
+    }
+
+    /** A learner that an operator has added is never removed. */
+    private void awaitLearners(View view) throws InterruptedException {
+        List<Member> learners =
+                view.members().stream().filter(Member::getIsLearner).toList();
+        waitFor("too many learner members in cluster; "
+                + learners.stream().map(Newcomer::describe).collect(Collectors.joining(" or "))
+                + " must first be promoted or removed");
+        for (Member learner : learners) {
+            long since = silentSince.computeIfAbsent(learner.getID(), id -> calls.seconds());
+            if (!new JoinLease(calls, view.endpoint(), learner.getPeerURLsList()).exists() || answers(learner)) {
+                silentSince.remove(learner.getID());
+            } else if (calls.seconds() - since >= ABANDONED_SECONDS) {
+                remove(view, learner);
+                return;
+            }
+        }
     }
 
     private void replace(View view, Member old, Joining.PeerCheck peers)
@@ -209,19 +252,16 @@ public final class Addition {
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(member.getID()).build());
         LOG.warn("removed {} from the cluster", Newcomer.describe(member));
+        if (member.getIsLearner()) {
+            new JoinLease(calls, view.endpoint(), member.getPeerURLsList()).revoke();
+        }
     }
 
     private StatusResponse status(String endpoint) throws InterruptedException {
         return calls.call(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
-    private static String advice(StatusRuntimeException refusal, View view) {
-        if (Refusals.text(refusal).contains("too many learner")) {
-            return view.members().stream()
-                    .filter(Member::getIsLearner)
-                    .map(learner -> "; " + Newcomer.describe(learner) + " must first be promoted or removed")
-                    .collect(Collectors.joining());
-        }
+    private static String advice(StatusRuntimeException refusal) {
         return Refusals.text(refusal).contains("unhealthy cluster")
                 ? "; if this lasts, start or remove the members that are down"
                 : "";

@@ -33,10 +33,10 @@ record Newcomer(String name, List<String> peerUrls) {
                         describe(other) + " has this member's peer URL; choose another URL, or remove that member");
             }
         }
-        if (peerUrls.stream().allMatch(Newcomer::isLocal)
+        if (peerUrls.stream().allMatch(EtcdUrls::isLocal)
                 && others.stream()
                         .flatMap(other -> other.getPeerURLsList().stream())
-                        .noneMatch(Newcomer::isLocal)) {
+                        .noneMatch(EtcdUrls::isLocal)) {
             throw Addition.failure("the other members cannot reach " + String.join(",", peerUrls)
                     + "; set --initial-advertise-peer-urls and --listen-peer-urls to this machine's address");
         }
@@ -46,10 +46,6 @@ record Newcomer(String name, List<String> peerUrls) {
             throw Addition.failure("it has several members named " + name + "; choose another name");
         }
         return named.stream().findFirst();
-    }
-
-    private static boolean isLocal(String url) {
-        return EtcdUrls.host(url).matches("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[?::1?]?");
     }
 
     /** Formats {@code --initial-cluster}. The others go by their IDs, because their names may be empty or equal. */

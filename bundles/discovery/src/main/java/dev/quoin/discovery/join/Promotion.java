@@ -1,7 +1,9 @@
 package dev.quoin.discovery.join;
 
 import dev.quoin.api.discovery.DiscoveryException;
+import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberPromoteRequest;
+import dev.quoin.rpc.etcdserverpb.MemberPromoteResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -17,10 +19,15 @@ public final class Promotion {
         List<String> failures = new ArrayList<>();
         for (String endpoint : endpoints) {
             try {
-                calls.call(
+                MemberPromoteResponse response = calls.call(
                         endpoint,
                         ClusterGrpc.getMemberPromoteMethod(),
                         MemberPromoteRequest.newBuilder().setID(id).build());
+                for (Member member : response.getMembersList()) {
+                    if (member.getID() == id) {
+                        new JoinLease(calls, endpoint, member.getPeerURLsList()).revoke();
+                    }
+                }
                 return;
             } catch (StatusRuntimeException e) {
                 if (Refusals.text(e).endsWith("can only promote a learner member")) {

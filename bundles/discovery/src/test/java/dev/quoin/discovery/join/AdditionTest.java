@@ -90,9 +90,28 @@ class AdditionTest {
     }
 
     @Test
-    void anotherLearnerIsWaitedForAndNeverRemoved() throws Exception {
+    void aLearnerThatAJoinHasAbandonedIsRemovedOnceItIsSilent() throws Exception {
+        join("new", "http://earlier:2380", false);
+        cluster.changes.clear();
+        assertWaits("new", false);
+
+        cluster.silent.add("http://earlier:2380");
+        long began = cluster.seconds();
+        join("new", NEW, false);
+        assertThat(cluster.seconds() - began).isGreaterThanOrEqualTo(Addition.ABANDONED_SECONDS);
+        assertThat(cluster.changes).containsExactly("remove http://earlier:2380", "add " + NEW);
+
+        Promotion.ask(cluster, List.of("http://m1:2379"), 5);
+        assertThat(cluster.leases).isEmpty();
+    }
+
+    @Test
+    void anOperatorsLearnerIsWaitedForAndNeverRemoved() throws Exception {
         Member other = cluster.add(Member.newBuilder().setIsLearner(true).addPeerURLs("http://other:2380"));
+        cluster.silent.add("http://other:2380");
         assertWaits("new", true);
+        assertThat(cluster.refusedAdditions).isOne();
+        assertThat(cluster.leases).isEmpty();
         cluster.members.put(other.getID(), other.toBuilder().setIsLearner(false).build());
         assertThat(join("new", NEW, true)).endsWith("4=http://other:2380,new=" + NEW);
     }

@@ -3,11 +3,17 @@ package dev.quoin.discovery.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
+import dev.quoin.rpc.etcdserverpb.MemberPromoteRequest;
+import dev.quoin.rpc.etcdserverpb.MemberPromoteResponse;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -31,6 +37,8 @@ final class ModelCluster implements ClusterCalls {
     }
 
     final Map<Long, Member> members = new TreeMap<>();
+    final Map<Long, Long> leases = new TreeMap<>();
+    int refusedAdditions;
     final List<String> changes = new ArrayList<>();
 
     /** The URLs at which nothing answers. */
@@ -81,12 +89,24 @@ final class ModelCluster implements ClusterCalls {
             return MemberListResponse.newBuilder().addAllMembers(members.values());
         } else if (!hasQuorum) {
             throw Status.UNAVAILABLE.asRuntimeException();
+        } else if (request instanceof LeaseGrantRequest grant) {
+            leases.put(grant.getID(), grant.getTTL());
+        } else if (request instanceof LeaseRevokeRequest revocation) {
+            leases.remove(revocation.getID());
+        } else if (request instanceof LeaseTimeToLiveRequest question) {
+            return LeaseTimeToLiveResponse.newBuilder().setGrantedTTL(leases.getOrDefault(question.getID(), 0L));
+        } else if (request instanceof MemberPromoteRequest promotion) {
+            members.compute(
+                    promotion.getID(),
+                    (id, member) -> member.toBuilder().setIsLearner(false).build());
+            return MemberPromoteResponse.newBuilder().addAllMembers(members.values());
         } else if (request instanceof MemberRemoveRequest removal) {
             changes.add("remove " + members.remove(removal.getID()).getPeerURLs(0));
             return MemberRemoveResponse.newBuilder();
         } else if (request instanceof MemberAddRequest addition) {
             assertThat(addition.getIsLearner()).isTrue();
             if (members.values().stream().anyMatch(Member::getIsLearner)) {
+                refusedAdditions++;
                 throw Status.FAILED_PRECONDITION
                         .withDescription("etcdserver: too many learner members in cluster")
                         .asRuntimeException();

@@ -104,6 +104,11 @@ public final class EtcdUrls {
         return address.matches() ? address.group(1).replaceAll("[\\[\\]]", "") : "";
     }
 
+    /** Returns whether the host of a checked URL is a loopback or wildcard address, which other machines cannot use. */
+    public static boolean isLocal(String url) {
+        return host(url).matches("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|::1?");
+    }
+
     public static String scheme(String url) {
         return url.substring(0, url.indexOf(':'));
     }

@@ -12,6 +12,7 @@ import dev.quoin.server.membership.ConfChangeRules;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
+import dev.quoin.server.membership.Removal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -71,9 +72,8 @@ final class ConfChangeApplier {
             throw new UnknownEntryException("ConfChangeV2");
         }
         ConfChangeSingle single = change.changes().get(0);
-        MembershipJson.Parsed context = single.type() == ConfChangeType.REMOVE_NODE
-                ? MembershipJson.parse("{}")
-                : MembershipJson.parse(new String(change.context(), StandardCharsets.UTF_8));
+        String text = new String(change.context(), StandardCharsets.UTF_8);
+        MembershipJson.Parsed context = MembershipJson.parse(single.type() == ConfChangeType.REMOVE_NODE ? "{}" : text);
         String refusal = rules.refusal(single.type(), single.nodeId(), context.member(), context.promote());
         if (!refusal.isEmpty()) {
             confState = raft.apply(change.refused());
@@ -81,14 +81,15 @@ final class ConfChangeApplier {
         }
         confState = raft.apply(change);
         try {
-            change(txn, single, context);
+            change(txn, single, context, text);
         } catch (V2Exception e) {
             throw new IOException("the v2 tree does not take a change of membership: " + e.getMessage(), e);
         }
         return "";
     }
 
-    private void change(StoreTxn txn, ConfChangeSingle single, MembershipJson.Parsed context) throws V2Exception {
+    private void change(StoreTxn txn, ConfChangeSingle single, MembershipJson.Parsed context, String text)
+            throws V2Exception {
         switch (single.type()) {
             case ADD_NODE, ADD_LEARNER_NODE -> {
                 if (context.promote()) {
@@ -97,7 +98,7 @@ final class ConfChangeApplier {
                     add(txn, context.member());
                 }
             }
-            case REMOVE_NODE -> remove(txn, single.nodeId());
+            case REMOVE_NODE -> remove(txn, single.nodeId(), Removal.ofNote(text));
             case UPDATE_NODE -> update(txn, context.member());
         }
     }
@@ -117,9 +118,9 @@ final class ConfChangeApplier {
         reach(subject);
     }
 
-    private void remove(StoreTxn txn, long id) throws V2Exception {
+    private void remove(StoreTxn txn, long id, Removal removal) throws V2Exception {
         ClusterMember known = membership.member(id);
-        membership.remove(txn, id);
+        membership.remove(txn, id, removal);
         LOG.atInfo()
                 .addKeyValue("removed-remote-peer-id", MemberIds.hex(id))
                 .addKeyValue("removed-remote-peer-urls", known == null ? List.of() : known.peerUrls())

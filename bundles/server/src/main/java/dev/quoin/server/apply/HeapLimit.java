@@ -106,6 +106,11 @@ public final class HeapLimit {
         }
     }
 
+    /** Returns the share of the limit that is used. */
+    public double usedShare() {
+        return (double) usedBytes() / limitBytes;
+    }
+
     private long usedBytes() {
         MvccStore keyValues = dependencies.keyValues().get();
         long engine = dependencies.engineBytes().getAsLong();

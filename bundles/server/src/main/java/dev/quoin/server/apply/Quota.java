@@ -50,6 +50,12 @@ public final class Quota {
         return maxBytes;
     }
 
+    /** Returns the share of the quota that is used, or 0 if there is no quota. */
+    public double usedShare() {
+        long most = maxBytes;
+        return most < 0 ? 0 : (double) sizeBytes.getAsLong() / most;
+    }
+
     /** The limit for replicated state on the heap, or null for none. */
     public @Nullable HeapLimit heapLimit() {
         return heapLimit;

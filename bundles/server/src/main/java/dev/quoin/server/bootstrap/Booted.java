@@ -1,23 +1,34 @@
 package dev.quoin.server.bootstrap;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.BootstrapPeer;
+import dev.quoin.api.raft.ConfChange;
+import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
+import dev.quoin.api.raft.Rafts;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberState;
 import dev.quoin.server.config.StateFile;
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.MembershipJson;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +91,31 @@ public record Booted(
     /** Whether the cluster is being bootstrapped. */
     public boolean isNewCluster() {
         return !initialPeers.isEmpty();
+    }
+
+    /** Returns the IDs of the members at the end of the log. */
+    public Set<Long> memberIds(Rafts rafts) {
+        return isNewCluster()
+                ? initialPeers.stream().map(BootstrapPeer::id).collect(Collectors.toSet())
+                : ForcedCluster.members(snapshot.confState(), entries, rafts);
+    }
+
+    /** Returns this member's peer URLs at the end of the log, or none if the log has not added it yet. */
+    List<String> recordedUrls(Rafts rafts) throws IOException {
+        ClusterMember stored = new Membership(() -> tree).member(memberId);
+        List<String> urls = stored == null ? List.of() : stored.peerUrls();
+        for (Entry entry : entries) {
+            if (entry.type() == EntryType.CONF_CHANGE) {
+                ConfChange change = rafts.confChange(entry);
+                if (change.changes().stream()
+                        .anyMatch(
+                                single -> single.nodeId() == memberId && single.type() != ConfChangeType.REMOVE_NODE)) {
+                    MembershipJson.Parsed changed = MembershipJson.parse(new String(change.context(), UTF_8));
+                    urls = changed.promote() ? urls : changed.member().peerUrls();
+                }
+            }
+        }
+        return urls;
     }
 
     /** The version of the cluster: as the directory has it, or else of the one that is being joined. */

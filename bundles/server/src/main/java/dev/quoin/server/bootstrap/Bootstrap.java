@@ -1,5 +1,7 @@
 package dev.quoin.server.bootstrap;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.BootstrapPeer;
@@ -14,6 +16,7 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
@@ -23,7 +26,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +56,7 @@ public final class Bootstrap {
     private final LogRepair repair;
     private final StoredLog storedLog;
     private final StateFile stateFile;
+    private final MembershipFiles files;
 
     /** @param closing whether to stop waiting for discovery */
     public Bootstrap(
@@ -68,19 +74,48 @@ public final class Bootstrap {
                 dependencies.images(),
                 dependencies.backend());
         this.stateFile = new StateFile(directory, dependencies.disk());
+        this.files = new MembershipFiles(directory, dependencies.disk());
         this.replacement = new StoreReplacement(options, dependencies, checkpoints, stateFile);
         this.repair = new LogRepair(dependencies, directory, checkpoints, stateFile);
         this.storedLog = new StoredLog(options, dependencies, source, stateFile, repair);
     }
 
-    /** Opens the directory. Takes as long as opening the store and reading the log takes. */
-    public Booted boot() throws IOException, BootException {
+    /** Sets obsolete data aside. For a member with {@code --members} and without data, returns the search that {@link #boot} needs. */
+    public Optional<ClusterSearch> prepare() throws IOException, BootException {
+        checkUsable();
+        new ObsoleteData(options, dependencies).setAside();
+        if (!options.isListed() || dependencies.logs().exists(directory.wal())) {
+            return Optional.empty();
+        }
+        checkEmpty();
+        createDirectories();
+        return Optional.of(new ClusterSearch(options, dependencies));
+    }
+
+    /** Runs a search to its end, and reports what it waits for after each round. */
+    public ClusterSearch.Found await(ClusterSearch search, Consumer<String> progress)
+            throws IOException, BootException {
+        return source.search(search, progress);
+    }
+
+    private void checkUsable() throws IOException {
         dependencies.logs().checkUnused(directory.wal());
         // Refuses the directory of a newer release before anything is changed.
         stateFile.read();
+    }
+
+    /**
+     * Opens the directory. Takes as long as opening the store and reading the log takes.
+     *
+     * @param found the result of the search, if {@link #prepare} has returned one
+     */
+    public Booted boot(ClusterSearch.@Nullable Found found) throws IOException, BootException {
+        checkUsable();
         if (!dependencies.logs().exists(directory.wal())) {
-            return found();
+            checkEmpty();
+            return options.isListed() ? takePlace(requireNonNull(found)) : found();
         }
+        files.deleteNewId();
         source.warnIfIgnored();
         releaseReservedSegment();
         createDirectories();
@@ -117,7 +152,7 @@ public final class Bootstrap {
         dependencies.disk().syncDirectory(directory.root().resolve(DataDirectory.MEMBER));
     }
 
-    private Booted found() throws IOException, BootException {
+    private void checkEmpty() throws IOException, BootException {
         if (dependencies.backend().exists(directory.snap())) {
             throw new BootException("there is a backend in " + directory.snap() + " but no log in " + directory.wal()
                     + "; give the right --wal-dir, or restore a snapshot into a new --data-dir");
@@ -128,9 +163,29 @@ public final class Bootstrap {
                             + ", as after a backup that failed (etcd's etcdctl backup --with-v3 fails on Quoin's directory);"
                             + " make the backup again with Quoin's etcdutl, or give an empty --data-dir for an empty cluster");
         }
+    }
+
+    private Booted takePlace(ClusterSearch.Found found) throws IOException {
+        RemoteCluster cluster = found.cluster();
+        List<ClusterMember> founders = found.founds() ? cluster.members() : List.of();
+        files.setFounders(founders);
+        files.setJoining(found.founds() ? List.of() : cluster.members());
+        // A request that was made while the member had no data is not about the data that it gets now.
+        dependencies.disk().delete(directory.forceRequest());
+        dependencies.disk().syncDirectory(directory.root());
+        return begin(
+                found.memberId(),
+                cluster.id(),
+                new InitialCluster(found.memberId(), cluster.id(), founders).peers(),
+                cluster);
+    }
+
+    private Booted found() throws IOException, BootException {
         if (source.joinsByItself()) {
             createDirectories();
-            return enter(source.addSelf(lookup("--join joins a running cluster")), options.advertisePeerUrls());
+            RemoteCluster cluster = source.addSelf(lookup("--join joins a running cluster"));
+            files.setJoining(cluster.members());
+            return enter(cluster, options.advertisePeerUrls());
         }
         if (options.initialClusterState().equals("existing")) {
             return join();
@@ -169,6 +224,7 @@ public final class Bootstrap {
                 joined == null ? null : joined.version().map(Version::toString).orElse(null));
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
+            files.deleteNewId();
             stateFile.update(state -> state.withEarlierReleaseUpTo(0));
             V2Store tree = dependencies.v2stores().create();
             StateStore store = dependencies.backend().open(directory.snap());

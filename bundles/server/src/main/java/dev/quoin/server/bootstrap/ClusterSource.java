@@ -9,6 +9,7 @@ import dev.quoin.api.discovery.DiscoverySettings;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.MemberIds;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,12 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, a discovery service, or {@code --join}. */
+/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, a discovery service, {@code --join} or {@code --members}. */
 final class ClusterSource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSource.class);
     private static final long POLL_MILLIS = 100;
@@ -70,10 +72,7 @@ final class ClusterSource {
 
     /** Adds this member to the cluster of {@code --join}, and returns that cluster as its peer URLs describe it. */
     RemoteCluster addSelf(ClusterLookup lookup) throws BootException {
-        // A member whose port is taken must not add itself, nor replace the member that has the port.
-        while (!source.portsAreOpen()) {
-            poll(new CompletableFuture<>());
-        }
+        awaitPorts();
         AtomicReference<RemoteCluster> found = new AtomicReference<>();
         var unused = await(service(source::joining, "--join")
                 .add(source.joinSettings(), options.name(), options.advertisePeerUrls(), members -> {
@@ -86,6 +85,31 @@ final class ClusterSource {
                     }
                 }));
         return requireNonNull(found.get());
+    }
+
+    ClusterSearch.Found search(ClusterSearch search, Consumer<String> progress) throws IOException, BootException {
+        awaitPorts();
+        while (true) {
+            Optional<ClusterSearch.Found> found = search.decide(await(search.ask()));
+            if (found.isPresent()) {
+                return found.get();
+            }
+            progress.accept(search.waitingFor());
+            pause(ClusterSearch.PAUSE_MILLIS);
+        }
+    }
+
+    /** A member whose port is taken must not add itself, nor replace the member that has the port. */
+    private void awaitPorts() throws BootException {
+        while (!source.portsAreOpen()) {
+            pause(POLL_MILLIS);
+        }
+    }
+
+    private void pause(long millis) throws BootException {
+        for (long waited = 0; waited < millis; waited += POLL_MILLIS) {
+            poll(new CompletableFuture<>());
+        }
     }
 
     /** Warns that the flags of a discovery service have no effect on a member with a log. */
@@ -111,9 +135,7 @@ final class ClusterSource {
                     .addKeyValue("url", url.get())
                     .addKeyValue("retry-interval", "1s")
                     .log("failed to resolve URL Host");
-            for (long waited = 0; waited < RESOLVE_RETRY_MILLIS; waited += POLL_MILLIS) {
-                poll(new CompletableFuture<>());
-            }
+            pause(RESOLVE_RETRY_MILLIS);
         }
     }
 
@@ -138,9 +160,9 @@ final class ClusterSource {
         throw new BootException(use + " is configured but not installed; install the feature \"discovery\"");
     }
 
-    private String await(CompletableFuture<String> members) throws BootException {
+    private <T> T await(CompletableFuture<T> members) throws BootException {
         try {
-            Optional<String> found = Optional.empty();
+            Optional<T> found = Optional.empty();
             while (found.isEmpty()) {
                 found = poll(members);
             }
@@ -152,7 +174,7 @@ final class ClusterSource {
 
     /** The member's thread is never interrupted, so each short wait first checks {@code closing}. */
     @CanIgnoreReturnValue
-    private Optional<String> poll(CompletableFuture<String> members) throws BootException {
+    private <T> Optional<T> poll(CompletableFuture<T> members) throws BootException {
         if (closing.getAsBoolean()) {
             throw new BootException("the member was stopped while it looked for its cluster");
         }

@@ -10,6 +10,7 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MembershipJson;
+import dev.quoin.server.membership.Removal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import org.slf4j.LoggerFactory;
 record ForcedCluster(HardState hardState, List<Entry> entries) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
-    private static final byte[] NO_CONTEXT = {};
 
     /** The URL with which etcd adds this member if the log does not list it. */
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
@@ -44,7 +44,13 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
 
     /** Writes the entries that leave only {@code self}. */
     static ForcedCluster of(
-            long self, ConfState start, HardState hardState, List<Entry> logged, Rafts rafts, WriteAheadLog log)
+            long self,
+            ConfState start,
+            HardState hardState,
+            List<Entry> logged,
+            Removal removal,
+            Rafts rafts,
+            WriteAheadLog log)
             throws IOException {
         List<Entry> entries = new ArrayList<>(logged.stream()
                 .filter(entry -> entry.index() <= hardState.commit())
@@ -55,20 +61,23 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
                     .addKeyValue("number-of-discarded-entries", logged.size() - entries.size())
                     .log("discarding uncommitted WAL entries");
         }
-        List<Entry> appended = changes(self, members(start, entries, rafts), hardState, rafts);
-        if (!appended.isEmpty()) {
-            log.save(HardState.EMPTY, appended);
-        }
+        ConfState before = RepairedMembership.logged(start, entries, Long.MAX_VALUE, rafts);
+        List<Entry> appended = changes(self, before, removal, hardState, rafts);
         entries.addAll(appended);
         long commit = entries.isEmpty()
                 ? hardState.commit()
                 : entries.get(entries.size() - 1).index();
         LOG.atInfo().addKeyValue("commit-index", commit).log("forcing restart member");
-        return new ForcedCluster(new HardState(hardState.term(), hardState.vote(), commit), entries);
+        HardState forced = new HardState(hardState.term(), hardState.vote(), commit);
+        if (!appended.isEmpty()) {
+            log.save(forced, appended);
+        }
+        return new ForcedCluster(forced, entries);
     }
 
-    /** Adds this member, if necessary, before it removes the others: there must always be a voter. */
-    private static List<Entry> changes(long self, Set<Long> members, HardState hardState, Rafts rafts) {
+    /** Adds or promotes this member, if necessary, before it removes the others: there must always be a voter. */
+    private static List<Entry> changes(long self, ConfState before, Removal removal, HardState hardState, Rafts rafts) {
+        Set<Long> members = members(before, List.of(), rafts);
         List<ConfChange> changes = new ArrayList<>();
         if (!members.contains(self)) {
             ClusterMember member = new ClusterMember(self, List.of(DEFAULT_PEER_URL), false, "", List.of());
@@ -77,10 +86,17 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
                     ConfChangeType.ADD_NODE,
                     self,
                     MembershipJson.member(member).getBytes(StandardCharsets.UTF_8)));
+        } else if (!before.voters().contains(self)) {
+            changes.add(ConfChange.single(
+                    0,
+                    ConfChangeType.ADD_NODE,
+                    self,
+                    MembershipJson.promotion(self).getBytes(StandardCharsets.UTF_8)));
         }
         for (long id : members) {
             if (id != self) {
-                changes.add(ConfChange.single(0, ConfChangeType.REMOVE_NODE, id, NO_CONTEXT));
+                changes.add(ConfChange.single(
+                        0, ConfChangeType.REMOVE_NODE, id, removal.note().getBytes(StandardCharsets.UTF_8)));
             }
         }
         List<Entry> entries = new ArrayList<>();

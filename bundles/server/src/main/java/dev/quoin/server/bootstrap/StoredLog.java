@@ -17,11 +17,15 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberState;
+import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.config.StateFile;
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
+import dev.quoin.server.membership.Removal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +40,7 @@ final class StoredLog {
     private final ClusterSource source;
     private final StateFile stateFile;
     private final LogRepair repair;
+    private final MembershipFiles files;
 
     StoredLog(
             MemberOptions options,
@@ -49,6 +54,7 @@ final class StoredLog {
         this.source = source;
         this.stateFile = stateFile;
         this.repair = repair;
+        this.files = new MembershipFiles(directory, dependencies.disk());
     }
 
     /** @param start where the replay into the store begins; empty for the first entry */
@@ -87,7 +93,9 @@ final class StoredLog {
             // commits it.
             log.save(hardState, List.of());
         }
-        boolean force = options.cluster().forceNewCluster();
+        boolean force = options.isListed()
+                ? begun && dependencies.disk().exists(directory.forceRequest())
+                : options.cluster().forceNewCluster();
         if (begun
                 && (force ? applied > hardState.commit() : applied > end.index() && alone(metadata, point, entries))) {
             point = repair.advanceToBackend(log, point, content, tree, store);
@@ -96,10 +104,7 @@ final class StoredLog {
             end = end(point, entries);
         }
         if (force) {
-            ForcedCluster forced = ForcedCluster.of(
-                    metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
-            // No leader is left that could send the lost entries.
-            stateFile.update(MemberState::withoutLostEntries);
+            ForcedCluster forced = force(metadata.getNodeID(), point, hardState, entries, log);
             entries = forced.entries();
             hardState = forced.hardState();
         } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
@@ -133,8 +138,30 @@ final class StoredLog {
                 state.lostEntries(),
                 state.earlierReleaseUntil(),
                 stateFile,
-                null,
+                joining(metadata),
                 null);
+    }
+
+    private ForcedCluster force(
+            long self, SnapshotMetadata point, HardState hardState, List<Entry> entries, WriteAheadLog log)
+            throws IOException {
+        Removal removal = options.isListed() ? Removal.REPLACED : Removal.REQUESTED;
+        ForcedCluster forced =
+                ForcedCluster.of(self, point.confState(), hardState, entries, removal, dependencies.rafts(), log);
+        // No leader is left that could send the lost entries.
+        stateFile.update(MemberState::withoutLostEntries);
+        files.setJoining(List.of());
+        if (options.isListed()) {
+            dependencies.disk().delete(directory.forceRequest());
+            dependencies.disk().syncDirectory(directory.root());
+        }
+        return forced;
+    }
+
+    /** The log of a member that is still joining may not name the others yet. They cannot find it if its address has changed. */
+    private @Nullable RemoteCluster joining(Metadata metadata) throws IOException {
+        List<ClusterMember> members = files.joining();
+        return members.isEmpty() ? null : new RemoteCluster(metadata.getClusterID(), members, Optional.empty());
     }
 
     private static LogPosition end(SnapshotMetadata point, List<Entry> entries) {
@@ -163,7 +190,12 @@ final class StoredLog {
      * The initial members, if this member was killed before it saved their entries, and so before it sent any message. Empty
      * for a joining member, whose log starts empty.
      */
-    private List<BootstrapPeer> unfinished(Metadata metadata) throws BootException {
+    private List<BootstrapPeer> unfinished(Metadata metadata) throws IOException, BootException {
+        if (options.isListed()) {
+            return new InitialCluster(
+                            metadata.getNodeID(), metadata.getClusterID(), files.founders(metadata.getClusterID()))
+                    .peers();
+        }
         if (options.initialClusterState().equals("existing") || source.joinsByItself()) {
             return List.of();
         }

@@ -44,6 +44,11 @@ public record DataDirectory(Path root, Path wal, Path snap) {
         return snap.resolve("rebuild.db");
     }
 
+    /** The file that an operator creates to have a member of {@code --members} continue alone, once. */
+    public Path forceRequest() {
+        return root.resolve("force-new-cluster");
+    }
+
     /** The directory of the backend, on any engine. */
     public Path backend() {
         return snap.resolve("backend");

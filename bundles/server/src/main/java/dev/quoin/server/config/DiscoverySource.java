@@ -62,6 +62,11 @@ public final class DiscoverySource {
         return joining;
     }
 
+    /** Returns the value of {@code --join-replace}. */
+    public boolean replaces() {
+        return Boolean.parseBoolean(joinSettings.get("join-replace"));
+    }
+
     public boolean portsAreOpen() {
         PortsOpen present = ports;
         return present != null && present.getAsBoolean();

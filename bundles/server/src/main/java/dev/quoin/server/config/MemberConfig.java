@@ -31,6 +31,8 @@ public @interface MemberConfig {
 
     String[] initial$_$advertise$_$peer$_$urls() default {"http://localhost:2380"};
 
+    String[] members() default {};
+
     String initial$_$cluster() default "";
 
     String initial$_$cluster$_$state() default "new";

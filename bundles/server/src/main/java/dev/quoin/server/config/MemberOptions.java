@@ -2,10 +2,13 @@ package dev.quoin.server.config;
 
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.peer.LocalPeer;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.net.MemberList;
 import dev.quoin.server.membership.EtcdRelease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -70,6 +73,7 @@ public record MemberOptions(
      * @param forceNewCluster whether this member removes all other members and continues alone with its data
      * @param corruptCheckMillis time between comparisons of all members' data, 0 for none
      * @param downgradeCheckMillis time between checks whether a downgrade is complete, 0 for none
+     * @param members the text of {@code --members}
      */
     public record Cluster(
             boolean strictReconfigCheck,
@@ -79,7 +83,8 @@ public record MemberOptions(
             boolean forceNewCluster,
             long corruptCheckMillis,
             long downgradeCheckMillis,
-            FeatureGates gates) {}
+            FeatureGates gates,
+            String members) {}
 
     /**
      * Settings of the integrity checks.
@@ -128,6 +133,20 @@ public record MemberOptions(
                 authenticatorAllowRoot,
                 streams,
                 safeguards);
+    }
+
+    /** Returns whether the member has {@code --members}. */
+    public boolean isListed() {
+        return !cluster.members().isEmpty();
+    }
+
+    /** Returns the peer URLs of {@code --members} by name. A container passes an invalid list on, which then fails the start here. */
+    public Map<String, String> listedUrls() {
+        try {
+            return MemberList.parse(cluster.members()).peerUrls();
+        } catch (FlagValueException e) {
+            throw new IllegalArgumentException("invalid --members: " + e.getMessage(), e);
+        }
     }
 
     /** How long a request may take: etcd's 5 s for the log and two elections. */
@@ -180,7 +199,8 @@ public record MemberOptions(
                         config.force$_$new$_$cluster(),
                         config.corrupt$_$check$_$time(),
                         config.downgrade$_$check$_$time(),
-                        gates),
+                        gates,
+                        String.join(",", split(config.members()))),
                 new Integrity(
                         gates.on("CompactHashCheck", config.experimental$_$compact$_$hash$_$check$_$enabled()),
                         config.compact$_$hash$_$check$_$time(),

@@ -3,15 +3,10 @@ package dev.quoin.server.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.LogPosition;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -33,7 +28,7 @@ public final class StateFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
     private static final int VERSION = 1;
-    private static final int BYTES_MAX = 8 << 10;
+
     private static final String STATE = "state";
     private static final String FENCED = "fenced";
     private static final String JOINED = "joined";
@@ -53,16 +48,18 @@ public final class StateFile {
             Pattern.compile("acknowledged to index (\\d{1,18}) of term (\\d{1,18}), .*");
 
     private final Disk disk;
+    private final TextFiles files;
     private final DataDirectory directory;
 
     public StateFile(DataDirectory directory, Disk disk) {
         this.directory = directory;
         this.disk = disk;
+        files = new TextFiles(directory, disk);
     }
 
     /** Whether the checkpoints may be those of a release that did not verify them. */
     public boolean predatesVerifiedCheckpoints() {
-        return !disk.exists(path(STATE)) && !disk.exists(path(UPGRADED));
+        return !disk.exists(files.path(STATE)) && !disk.exists(files.path(UPGRADED));
     }
 
     /**
@@ -71,7 +68,7 @@ public final class StateFile {
      * @throws IOException also if a newer release has written the file
      */
     public synchronized MemberState read() throws IOException {
-        String text = text(STATE);
+        String text = files.text(STATE);
         MemberState stored = text == null ? initial() : decode(text);
         MemberState state = new MemberState(
                 number(UPGRADED, stored.earlierReleaseUntil(), 0),
@@ -79,18 +76,18 @@ public final class StateFile {
                 stored.lostEntries(),
                 stored.fence(),
                 stored.spaceAlarm());
-        String fenced = text(FENCED);
+        String fenced = files.text(FENCED);
         if (fenced != null && state.fence().isEmpty()) {
             MemberState marked = state.withFence(fenced);
             state = marked.fence().isEmpty() ? state.withFence("no reason was recorded") : marked;
         }
-        String owed = text(OWED);
+        String owed = files.text(OWED);
         Matcher lost = OWED_LINE.matcher(owed == null ? "" : owed.strip());
         if (lost.matches()) {
             return state.withLostEntries(new LogPosition(Long.parseLong(lost.group(2)), Long.parseLong(lost.group(1))));
         }
         if (owed != null && state.lostEntries().equals(LogPosition.START)) {
-            throw new IOException(path(OWED) + " is damaged, so it is unknown which entries this member has lost;"
+            throw new IOException(files.path(OWED) + " is damaged, so it is unknown which entries this member has lost;"
                     + " remove the member and add it again with an empty --data-dir");
         }
         return state;
@@ -100,16 +97,16 @@ public final class StateFile {
     public synchronized MemberState update(UnaryOperator<MemberState> change) throws IOException {
         MemberState state = change.apply(read());
         LogPosition lost = state.lostEntries();
-        set(FENCED, state.fence().isEmpty() ? null : state.fence() + "\n");
-        set(
+        files.set(FENCED, state.fence().isEmpty() ? null : state.fence() + "\n");
+        files.set(
                 OWED,
                 lost.equals(LogPosition.START)
                         ? null
                         : "acknowledged to index " + lost.index() + " of term " + lost.term()
                                 + ", but lost by a damaged log; the leader sends it again\n");
-        set(STATE, encode(state));
-        set(UPGRADED, null);
-        set(REBUILT, null);
+        files.set(STATE, encode(state));
+        files.set(UPGRADED, null);
+        files.set(REBUILT, null);
         // Also if nothing changed: an earlier update may have failed between its rename and its sync.
         disk.syncDirectory(directory.snap());
         return state;
@@ -117,20 +114,20 @@ public final class StateFile {
 
     /** Records the version of the cluster that a new member joins, or null if it founds one. The store has it only after catching up. */
     public synchronized void setJoinedVersion(@Nullable String version) throws IOException {
-        if (version != null || disk.exists(path(JOINED))) {
-            set(JOINED, version == null ? null : version + "\n");
+        if (version != null || disk.exists(files.path(JOINED))) {
+            files.set(JOINED, version == null ? null : version + "\n");
             disk.syncDirectory(directory.snap());
         }
     }
 
     public synchronized Optional<String> joinedVersion() throws IOException {
-        return Optional.ofNullable(text(JOINED)).map(String::strip);
+        return Optional.ofNullable(files.text(JOINED)).map(String::strip);
     }
 
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
         for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED)) {
-            set(name, null);
+            files.set(name, null);
         }
     }
 
@@ -158,13 +155,14 @@ public final class StateFile {
     private MemberState decode(String text) throws IOException {
         Matcher head = HEAD.matcher(text);
         if (head.lookingAt() && Integer.parseInt(head.group(1)) > VERSION) {
-            throw new IOException(path(STATE) + " has version " + head.group(1) + ", and this release of Quoin reads"
-                    + " version " + VERSION + "; nothing was changed. Use the newer release that wrote it");
+            throw new IOException(
+                    files.path(STATE) + " has version " + head.group(1) + ", and this release of Quoin reads"
+                            + " version " + VERSION + "; nothing was changed. Use the newer release that wrote it");
         }
         Matcher fields = FIELDS.matcher(text);
         if (!fields.lookingAt() || !text.equals(withChecksum(fields.group()))) {
             // The marker files still hold the two conditions under which the member must not serve or vote.
-            LOG.atWarn().addKeyValue("path", path(STATE)).log("the state file is damaged; using safe defaults");
+            LOG.atWarn().addKeyValue("path", files.path(STATE)).log("the state file is damaged; using safe defaults");
             return new MemberState(0, Long.MAX_VALUE, LogPosition.START, "", false);
         }
         return new MemberState(
@@ -176,46 +174,10 @@ public final class StateFile {
     }
 
     private long number(String marker, long ifAbsent, long ifDamaged) throws IOException {
-        String text = text(marker);
+        String text = files.text(marker);
         if (text == null) {
             return ifAbsent;
         }
         return text.strip().matches("\\d{1,18}|" + Long.MAX_VALUE) ? Long.parseLong(text.strip()) : ifDamaged;
-    }
-
-    /** Null for a missing file. {@link Disk#exists} would report an I/O error in the same way. */
-    private @Nullable String text(String name) throws IOException {
-        try (DiskFile file = disk.openReadOnly(path(name))) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
-            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {
-                // A read may return less than was asked for.
-            }
-            return new String(bytes.array(), 0, bytes.position(), UTF_8);
-        } catch (NoSuchFileException e) {
-            return null;
-        }
-    }
-
-    /** Replaces a file atomically and durably; null deletes it. */
-    private void set(String name, @Nullable String content) throws IOException {
-        if (Objects.equals(content, text(name))) {
-            return;
-        }
-        if (content == null) {
-            disk.delete(path(name));
-        } else {
-            Path unfinished = path(name + ".tmp");
-            disk.delete(unfinished);
-            try (DiskFile file = disk.create(unfinished)) {
-                file.write(ByteBuffer.wrap(content.getBytes(UTF_8)), 0);
-                file.sync();
-            }
-            disk.rename(unfinished, path(name));
-        }
-        disk.syncDirectory(directory.snap());
-    }
-
-    private Path path(String name) {
-        return directory.snap().resolve(name);
     }
 }

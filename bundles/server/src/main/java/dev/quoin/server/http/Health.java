@@ -2,6 +2,7 @@ package dev.quoin.server.http;
 
 import dev.quoin.api.server.MemberException;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,12 @@ public interface Health {
     boolean hasLeader();
 
     boolean learner();
+
+    /** For a member with {@code --members} or {@code --join}: why the cluster cannot count on its vote, or the empty string. */
+    Optional<String> membershipProblem();
+
+    /** The warning about a store that fills up without being compacted, or the empty string. */
+    String growthWarning();
 
     /** Tries a linearizable read, and calls {@code outcome} with null or with the failure. */
     void read(Consumer<@Nullable MemberException> outcome);

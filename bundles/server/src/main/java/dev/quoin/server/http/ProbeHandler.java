@@ -3,12 +3,14 @@ package dev.quoin.server.http;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,6 +23,10 @@ import java.util.stream.Stream;
  */
 public final class ProbeHandler {
 
+    /** The beginning of the step in which a member without data waits for the others. */
+    public static final String SEARCHING = "bootstrapping the cluster, or joining it";
+
+    private static final String MEMBERSHIP = "membership";
     private static final String BUNDLES = "bundles";
     private static final String FILTERS = "request_filters";
     private static final String CORRUPTION = "data_corruption";
@@ -79,10 +85,7 @@ public final class ProbeHandler {
             return;
         }
         Optional<Health> present = health.get();
-        List<String> checks = new ArrayList<>(
-                request.path().startsWith("/livez")
-                        ? LIVE
-                        : ready(present.isPresent() && present.get().givesReason()));
+        List<String> checks = new ArrayList<>(request.path().startsWith("/livez") ? LIVE : ready(present));
         String[] path = request.path().split("/", -1);
         if (path.length > 2) {
             if (!checks.contains(path[2])) {
@@ -92,7 +95,14 @@ public final class ProbeHandler {
             checks.retainAll(List.of(path[2]));
         }
         checks.removeAll(request.query().getOrDefault("exclude", List.of()));
-        String warning = warnings(present, checks, request.path().equals("/readyz"));
+        // Without "verbose", a half-full member answers as etcd does.
+        String growth = present.map(Health::growthWarning)
+                .filter(text -> !text.isEmpty()
+                        && request.path().equals("/readyz")
+                        && request.query().containsKey("verbose"))
+                .map(text -> "[!]compaction warning: " + text + "\n")
+                .orElse("");
+        String warning = warnings(present, checks, request.path().equals("/readyz")) + growth;
         boolean verbose = request.query().containsKey("verbose") || !warning.isEmpty();
         boolean liveness = path[1].equals("livez");
         run(present, checks, liveness, errors -> {
@@ -155,20 +165,29 @@ public final class ProbeHandler {
                 .increment();
     }
 
-    private static List<String> ready(boolean from35) {
-        return from35
-                ? List.of(
-                        BUNDLES,
-                        FILTERS,
-                        CORRUPTION,
-                        LOG_DISK,
-                        REPLICAS,
-                        STORED,
-                        TASKS,
-                        SERIALIZABLE,
-                        LINEARIZABLE,
-                        NON_LEARNER)
-                : List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, TASKS, SERIALIZABLE, LINEARIZABLE);
+    /** Runs the checks of {@code /readyz}, and returns their errors, or the empty string. */
+    public CompletableFuture<String> readiness() {
+        Optional<Health> present = health.get();
+        List<String> checks = ready(present);
+        CompletableFuture<String> result = new CompletableFuture<>();
+        run(
+                present,
+                checks,
+                false,
+                errors -> result.complete(checks.stream()
+                        .filter(errors::containsKey)
+                        .map(errors::get)
+                        .distinct()
+                        .collect(Collectors.joining("; "))));
+        return result;
+    }
+
+    private static List<String> ready(Optional<Health> present) {
+        List<String> checks = new ArrayList<>(
+                List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, TASKS, SERIALIZABLE, LINEARIZABLE));
+        present.filter(Health::givesReason).ifPresent(member -> checks.add(NON_LEARNER));
+        present.flatMap(Health::membershipProblem).ifPresent(problem -> checks.add(MEMBERSHIP));
+        return checks;
     }
 
     /** Runs the checks, and gives the listener the error of each that failed, by name. */
@@ -186,8 +205,8 @@ public final class ProbeHandler {
             errors.put(FILTERS, unfiltered);
         }
         String step = waitingFor.get();
-        // As in etcd, a member that runs is live without a quorum: restarting it would not help.
-        if (present.isEmpty() || (!step.isEmpty() && !liveness)) {
+        // A member is live while it waits for the others, with or without data: restarting it would not help.
+        if (liveness ? present.isEmpty() && !step.startsWith(SEARCHING) : present.isEmpty() || !step.isEmpty()) {
             String stopped = lacking.isEmpty() ? STOPPED : STOPPED + ": " + lacking;
             String reason = step.isEmpty() ? stopped : "the member is starting: " + step;
             errors.put(SERIALIZABLE, reason);
@@ -216,6 +235,13 @@ public final class ProbeHandler {
         }
         if (member.learner()) {
             errors.put(NON_LEARNER, "not supported for learner");
+        }
+        member.membershipProblem()
+                .filter(problem -> !problem.isEmpty())
+                .ifPresent(problem -> errors.put(MEMBERSHIP, problem));
+        if (checks.contains(MEMBERSHIP) && errors.containsKey(MEMBERSHIP) && !member.hasLeader()) {
+            // The answer is certain, and a probe would give up before the read does.
+            errors.putIfAbsent(LINEARIZABLE, EtcdError.NO_LEADER.text());
         }
         if (!checks.contains(LINEARIZABLE) || errors.containsKey(LINEARIZABLE)) {
             listener.accept(errors);

@@ -1,6 +1,8 @@
 package dev.quoin.server.membership;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A member of the cluster.
@@ -20,6 +22,17 @@ public record ClusterMember(long id, List<String> peerUrls, boolean learner, Str
     /** Whether it has published itself, which is what etcd takes for having been started. */
     public boolean started() {
         return !name.isEmpty();
+    }
+
+    /** Returns whether these are its peer URLs, in any order. */
+    public boolean isAt(Collection<String> urls) {
+        return Set.copyOf(peerUrls).equals(Set.copyOf(urls));
+    }
+
+    /** Names the member in a message. */
+    public String describe() {
+        return "member " + MemberIds.hex(id) + " (" + (started() ? name : "not started") + ", "
+                + String.join(",", peerUrls) + ")";
     }
 
     ClusterMember withAttributes(String newName, List<String> newClientUrls) {

@@ -6,9 +6,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** etcd's rules for ids: the first eight bytes, big-endian, of a SHA-1. */
 public final class MemberIds {
+
+    private static final long RANDOM_BITS = (1L << 40) - 1;
 
     private MemberIds() {}
 
@@ -21,6 +24,26 @@ public final class MemberIds {
     /** Id of a member added at run time: its sorted peer URLs and the time. */
     public static long added(Collection<String> peerUrls, long unixSeconds) {
         return initial(peerUrls, Long.toString(unixSeconds));
+    }
+
+    /** Returns a new ID for a member of {@code --members}: 40 random bits, below 24 bits of their hash. */
+    public static long draw(RandomGenerator random) {
+        return withChecksum(random.nextLong());
+    }
+
+    /** Returns whether an ID is from {@link #draw}, and so not of a member that an operator has added. */
+    public static boolean isDrawn(long id) {
+        return id == withChecksum(id);
+    }
+
+    private static long withChecksum(long id) {
+        long bits = id & RANDOM_BITS;
+        return (cluster(List.of(bits)) & ~RANDOM_BITS) | bits;
+    }
+
+    /** Returns the ID of a cluster of {@code --members}. It covers all that the first entries of the log hold. */
+    public static long listedCluster(List<ClusterMember> founders) {
+        return firstEightBytes(MembershipJson.members(founders).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Id of a cluster: its initial members' ids in ascending order. */

@@ -9,8 +9,9 @@ import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -36,7 +37,7 @@ public final class Membership {
     private final VersionState versions = new VersionState();
 
     private volatile List<ClusterMember> members = List.of();
-    private volatile Set<Long> removed = Set.of();
+    private volatile Map<Long, Removal> removed = Map.of();
 
     /** The learners that the cluster listed when this member joined; used until the log has added them. */
     private volatile Set<Long> learnersAtJoining = Set.of();
@@ -60,8 +61,9 @@ public final class Membership {
                             id, raftPart.peerUrls(), raftPart.learner(), ownPart.name(), ownPart.clientUrls()));
         }
         removed = children(REMOVED).stream()
-                .map(node -> Long.parseUnsignedLong(lastElement(node.key()), 16))
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(Collectors.toUnmodifiableMap(
+                        node -> Long.parseUnsignedLong(lastElement(node.key()), 16),
+                        node -> Removal.ofNote(node.value())));
         versions.recover(value(VERSION));
         members = List.copyOf(byId.values());
     }
@@ -115,7 +117,11 @@ public final class Membership {
 
     /** Whether a member of this id was removed; its id is never used again. */
     public boolean removed(long id) {
-        return removed.contains(id);
+        return removed.containsKey(id);
+    }
+
+    public Removal removal(long id) {
+        return removed.getOrDefault(id, Removal.NONE);
     }
 
     /** The cluster's version such as {@code 3.4.0}, or the empty string until it is decided. */
@@ -173,13 +179,13 @@ public final class Membership {
     }
 
     /** Removes a member for good. */
-    public void remove(StoreTxn txn, long id) throws V2Exception {
+    public void remove(StoreTxn txn, long id, Removal removal) throws V2Exception {
         tree.get().delete(MEMBERS + "/" + MemberIds.hex(id), true, true);
-        tree.get().create(REMOVED + "/" + MemberIds.hex(id), false, "", false, 0);
+        tree.get().create(REMOVED + "/" + MemberIds.hex(id), false, removal.note(), false, 0);
         byId.remove(id);
-        Set<Long> more = new HashSet<>(removed);
-        more.add(id);
-        removed = Set.copyOf(more);
+        Map<Long, Removal> more = new HashMap<>(removed);
+        more.put(id, removal);
+        removed = Map.copyOf(more);
         members = List.copyOf(byId.values());
         buckets.remove(txn, id);
     }

@@ -32,10 +32,11 @@ public final class SelfPromotion {
         List<ClusterMember> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         if (voters.stream().anyMatch(voter -> voter.id() == self)) {
-            if (attempt != null) {
+            // The attempt is not canceled, because it still has to clean up.
+            if (attempt != null && attempt.isDone()) {
                 LOG.info("this member has joined the cluster as a voting member");
+                attempt = null;
             }
-            cancel();
             return false;
         }
         List<ClusterMember> up =
@@ -59,6 +60,10 @@ public final class SelfPromotion {
             LOG.warn("this learner is waiting for its promotion: {}", obstacle);
         }
         return true;
+    }
+
+    public synchronized boolean isAsking() {
+        return attempt != null && !attempt.isDone();
     }
 
     public synchronized void cancel() {

@@ -121,7 +121,7 @@ public final class VersionState {
     }
 
     /** Whether the cluster may have a member of etcd 3.3, which panics on an entry that adds a learner. */
-    boolean withoutLearners() {
+    public boolean withoutLearners() {
         return own == EtcdRelease.V3_3 || (minor > 0 && minor < 4);
     }
 

@@ -17,6 +17,7 @@ import dev.quoin.server.snapshot.SnapshotReceiver;
 import dev.quoin.server.snapshot.SnapshotSender;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,12 +43,14 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     private final Membership membership;
     private final Removal removal;
     private final AppendTraffic traffic;
+    private final UnknownSenders unknown;
     private final DeferredTransport transport = new DeferredTransport();
     private @Nullable RaftLoop loop;
     private @Nullable SnapshotSender sender;
     private @Nullable SnapshotReceiver receiver;
 
-    public Peers(long self, Membership membership, Removal removal, AppendTraffic traffic) {
+    public Peers(long self, Membership membership, Removal removal, AppendTraffic traffic, UnknownSenders unknown) {
+        this.unknown = unknown;
         this.self = self;
         this.membership = membership;
         this.removal = removal;
@@ -72,7 +75,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
         transport.open(opened);
         // A joining member has fetched the member list, which its own log does not have yet.
         joined.stream()
-                .filter(member -> member.id() != self)
+                .filter(member -> member.id() != self && !removed(member.id()))
                 .forEach(member -> opened.putPeer(member.id(), member.peerUrls()));
         putMembers();
     }
@@ -134,12 +137,22 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     public boolean received(Message message) {
         traffic.received(message);
         // A SNAP message on this path has no database, and installing it would lose all keys.
-        return message.type() != MessageType.SNAP && !removed(message.from()) && loop().receive(message);
+        return message.type() != MessageType.SNAP
+                && !removed(message.from())
+                && isForThisMember(message)
+                && loop().receive(message);
+    }
+
+    /** A URL can pass to another member while the sender still has it for the former one. */
+    private boolean isForThisMember(Message message) {
+        return message.to() == self && unknown.admits(message);
     }
 
     @Override
     public SnapshotSink snapshotSink(Message message, String mediaType) {
-        return Objects.requireNonNull(receiver, "not connected").sink(mediaType);
+        return isForThisMember(message)
+                ? Objects.requireNonNull(receiver, "not connected").sink(mediaType)
+                : new RefusingSink();
     }
 
     @Override
@@ -188,6 +201,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     @Override
     public void introduced(long id, List<String> peerUrls) {
         if (membership.member(id) == null && !removed(id)) {
+            unknown.introduced(id, peerUrls);
             transport.putRemote(id, peerUrls);
         }
     }
@@ -203,5 +217,22 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 
     private SnapshotSender sender() {
         return Objects.requireNonNull(sender, "not connected");
+    }
+
+    private static final class RefusingSink implements SnapshotSink {
+        private static final String REASON = "the snapshot is for another member, or from an unknown one";
+
+        @Override
+        public void write(ByteBuffer part) throws IOException {
+            throw new IOException(REASON);
+        }
+
+        @Override
+        public Path finish() throws IOException {
+            throw new IOException(REASON);
+        }
+
+        @Override
+        public void discard() {}
     }
 }

@@ -17,6 +17,7 @@ import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.Conditions;
+import dev.quoin.server.membership.Removal;
 import dev.quoin.server.proposal.NoSpaceAlarm;
 import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.service.maintenance.OrphanedAlarms;
@@ -48,7 +49,7 @@ class TemporaryAlarmsTest {
     @Test
     void disarmsThatOfARemovedMemberOneProposalAtATime() throws Exception {
         apply(Alarms.asTemporary(request(AlarmAction.ACTIVATE, 3)));
-        members.membership.remove(members.store.begin(), 3);
+        members.membership.remove(members.store.begin(), 3, Removal.REQUESTED);
         orphaned.run();
         orphaned.run();
         assertThat(proposed()).containsExactly(request(AlarmAction.DEACTIVATE, 3));
@@ -63,7 +64,7 @@ class TemporaryAlarmsTest {
         apply(request(AlarmAction.ACTIVATE, 0));
         apply(Alarms.asTemporary(request(AlarmAction.ACTIVATE, 3)));
         apply(request(AlarmAction.ACTIVATE, 3));
-        members.membership.remove(members.store.begin(), 3);
+        members.membership.remove(members.store.begin(), 3, Removal.REQUESTED);
         orphaned.run();
         assertThat(proposed()).isEmpty();
         assertThat(proposing.peers.asked).isEmpty();

@@ -8,6 +8,7 @@ import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.server.fixture.ForgetfulLog;
+import dev.quoin.server.membership.Removal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +24,8 @@ class ForcedClusterTest {
     void replacesUncommittedEntriesWithTheRemovalOfTheOtherMembers() throws Exception {
         ConfState start = ConfState.of(List.of(1L, 2L), List.of());
         List<Entry> logged = List.of(Entry.empty(2, 5), Entry.empty(2, 6), Entry.empty(2, 7));
-        ForcedCluster forced =
-                ForcedCluster.of(1, start, new HardState(2, 1, 5), logged, new RaftCores(), new ForgetfulLog());
+        ForcedCluster forced = ForcedCluster.of(
+                1, start, new HardState(2, 1, 5), logged, Removal.REQUESTED, new RaftCores(), new ForgetfulLog());
         assertThat(forced.entries()).map(Entry::index).containsExactly(5L, 6L);
         assertThat(forced.entries()).map(Entry::type).containsExactly(EntryType.NORMAL, EntryType.CONF_CHANGE);
         assertThat(forced.hardState()).isEqualTo(new HardState(2, 1, 6));
@@ -35,8 +36,8 @@ class ForcedClusterTest {
     @Test
     void addsAnUnlistedMemberBeforeItRemovesTheLastVoter() throws Exception {
         ConfState start = ConfState.of(List.of(2L), List.of());
-        ForcedCluster forced =
-                ForcedCluster.of(1, start, new HardState(2, 2, 5), List.of(), new RaftCores(), new ForgetfulLog());
+        ForcedCluster forced = ForcedCluster.of(
+                1, start, new HardState(2, 2, 5), List.of(), Removal.REQUESTED, new RaftCores(), new ForgetfulLog());
         assertThat(ForcedCluster.members(start, forced.entries().subList(0, 1), new RaftCores()))
                 .containsExactly(1L, 2L);
         assertThat(ForcedCluster.members(start, forced.entries(), new RaftCores()))

@@ -241,6 +241,8 @@ class ProbeHandlerTest {
 
     /** Health as a test tells it. */
     private static final class FakeHealth implements Health {
+        Optional<String> membership = Optional.empty();
+        String growth = "";
         private boolean level35;
         private boolean corrupt;
         private boolean stalled;
@@ -272,6 +274,16 @@ class ProbeHandlerTest {
         public void read(Consumer<@Nullable MemberException> outcome) {
             reads++;
             outcome.accept(refusal);
+        }
+
+        @Override
+        public Optional<String> membershipProblem() {
+            return membership;
+        }
+
+        @Override
+        public String growthWarning() {
+            return growth;
         }
 
         @Override

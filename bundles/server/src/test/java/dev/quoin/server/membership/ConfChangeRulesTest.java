@@ -25,7 +25,7 @@ class ConfChangeRulesTest {
         membership.add(store.begin(), member(1, "http://a:1", false));
         membership.add(store.begin(), member(2, "http://b:1", true));
         membership.add(store.begin(), member(9, "http://z:1", false));
-        membership.remove(store.begin(), 9);
+        membership.remove(store.begin(), 9, Removal.REQUESTED);
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ class ConfChangeRulesTest {
 
     @Test
     void takesOneLearner() throws Exception {
-        membership.remove(new MapStore().begin(), 2);
+        membership.remove(new MapStore().begin(), 2, Removal.REQUESTED);
         ClusterMember learner = member(3, "http://c:1", true);
         assertThat(new ConfChangeRules(membership, 1).refusal(ConfChangeType.ADD_LEARNER_NODE, 3, learner, false))
                 .isEmpty();

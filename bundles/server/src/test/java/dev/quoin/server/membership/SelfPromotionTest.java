@@ -43,6 +43,9 @@ class SelfPromotionTest {
             attempts.get(0).completeExceptionally(new IOException("not in sync"));
         }
         assertThat(promotion.step(SELF, members(3, false), id -> true)).isFalse();
-        assertThat(attempts).hasSize(2).allMatch(CompletableFuture::isDone);
+        assertThat(attempts).hasSize(2);
+        assertThat(promotion.isAsking()).isTrue();
+        attempts.get(1).complete(null);
+        assertThat(promotion.isAsking()).isFalse();
     }
 }

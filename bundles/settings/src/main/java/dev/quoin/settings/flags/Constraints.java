@@ -21,15 +21,18 @@ public final class Constraints {
         for (String flag :
                 List.of("listen-peer-urls", "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
             for (String url : settings.list(flag)) {
-                String host = EtcdUrls.host(url);
-                boolean bindable = EtcdUrls.scheme(url).startsWith("unix")
-                        || host.equals("localhost")
-                        || IP.matcher(host).matches();
-                if (!bindable) {
+                if (!isBindable(url)) {
                     throw new FlagValueException("expected IP in URL for binding (" + url + ")");
                 }
             }
         }
+    }
+
+    static boolean isBindable(String url) {
+        String host = EtcdUrls.host(url);
+        return EtcdUrls.scheme(url).startsWith("unix")
+                || host.equals("localhost")
+                || IP.matcher(host).matches();
     }
 
     public void bootstrap() throws FlagValueException {
@@ -38,9 +41,12 @@ public final class Constraints {
         ways += settings.text("discovery-srv").isEmpty() ? 0 : 1;
         ways += settings.text("discovery").isEmpty() ? 0 : 1;
         ways += settings.list("discovery-endpoints").isEmpty() ? 0 : 1;
+        if (settings.listsMembers()) {
+            requireOnlyMemberList(ways > 0 || settings.joins());
+        }
         if (settings.joins() && ways > 0) {
             throw new FlagValueException(
-                    "--join takes the members from a running cluster; remove --initial-cluster and the discovery flags");
+                    "--join takes the members from a running cluster; remove --initial-cluster and the discovery flags. To bootstrap and to join with the same flags, use --members alone");
         }
         if (ways > 1) {
             throw new FlagValueException(
@@ -51,6 +57,17 @@ public final class Constraints {
         if (settings.text("discovery-token").isEmpty()
                 != settings.list("discovery-endpoints").isEmpty()) {
             throw new FlagValueException("both --discovery-token and --discovery-endpoints must be set");
+        }
+    }
+
+    private void requireOnlyMemberList(boolean otherSource) throws FlagValueException {
+        if (otherSource || settings.text("initial-cluster-state").equals("existing")) {
+            throw new FlagValueException(
+                    "--members both bootstraps a cluster and joins it; remove --initial-cluster, --initial-cluster-state, --join and the discovery flags");
+        }
+        if (settings.isOn("force-new-cluster")) {
+            throw new FlagValueException(
+                    "--force-new-cluster would split a cluster whose --members share their flags; instead, create an empty file force-new-cluster in the data directory of one member");
         }
     }
 

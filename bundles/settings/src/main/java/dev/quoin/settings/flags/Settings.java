@@ -123,6 +123,11 @@ public final class Settings {
         return (List<String>) value(table.get(name));
     }
 
+    /** Returns whether {@code --members} has a value. */
+    public boolean listsMembers() {
+        return !String.join(",", list("members")).isBlank();
+    }
+
     /** Returns whether {@code --join} has a value. */
     public boolean joins() {
         return !String.join(",", list("join")).isEmpty();

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 
 /** Rewrites text flags that have several spellings into the one that the bundles read. */
 public final class Spellings {
+    static final String AUTO_RETENTION = "auto";
+
     private static final String RETENTION = "auto-compaction-retention";
     private static final String MODE = "auto-compaction-mode";
 
@@ -30,6 +32,9 @@ public final class Spellings {
         String mode = settings.text(MODE);
         if (mode.isEmpty()) {
             settings.forget(MODE);
+        }
+        if (text.equals(AUTO_RETENTION)) {
+            return;
         }
         if (text.matches("\\+?\\d{1,18}")) {
             long amount = Long.parseLong(text);

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,6 +24,7 @@ public final class EmbeddedMember implements AutoCloseable {
     private final Consumer<ClientBuilder> clientSettings;
     private final Function<List<String>, Client> membershipClients;
     private final List<String> joinEndpoints;
+    private final DepartureFile departure;
     private final Object leaving = new Object();
 
     /** Guarded by {@link #leaving}. */
@@ -36,7 +38,9 @@ public final class EmbeddedMember implements AutoCloseable {
             ClientUrls urls,
             Consumer<ClientBuilder> clientSettings,
             Function<List<String>, Client> membershipClients,
-            List<String> joinEndpoints) {
+            List<String> joinEndpoints,
+            DepartureFile departure) {
+        this.departure = departure;
         this.membershipClients = membershipClients;
         this.joinEndpoints = joinEndpoints;
         this.lifecycle = lifecycle;
@@ -67,6 +71,17 @@ public final class EmbeddedMember implements AutoCloseable {
         return lifecycle.failure();
     }
 
+    /**
+     * Runs the checks of {@code /readyz}, and returns a future of why the member is not ready now, or of empty if it is. A member with
+     * {@link MemberBuilder#members} or {@link MemberBuilder#join} is ready only while it votes at its current address. The future never fails.
+     * Without a quorum it can take the member's request time-out, which is 7 seconds by default. Callbacks may block.
+     *
+     * @since 1.3
+     */
+    public CompletableFuture<Optional<String>> checkReadiness() {
+        return lifecycle.checkReadiness();
+    }
+
     /** Returns the client URLs that the member advertises, for any etcd client. */
     public List<URI> clientUrls() {
         return urls.advertised().stream().map(URI::create).toList();
@@ -93,8 +108,8 @@ public final class EmbeddedMember implements AutoCloseable {
     }
 
     /**
-     * Removes the member from its cluster, and then closes it. That is no {@link #failure}. The data directory stays, but must be deleted
-     * before the member can join again. It blocks uninterruptibly, tries for about 30 seconds, and may be called more than once.
+     * Removes the member from its cluster, and then closes it. That is no {@link #failure}. The data directory stays. With {@link MemberBuilder#replace}, the
+     * next start sets it aside and joins again. It blocks uninterruptibly, tries for about 30 seconds, and may be called more than once.
      *
      * @throws MemberException if the member does not run, is the only voter, or is needed for the quorum. It is not closed then
      * @since 1.2
@@ -104,12 +119,19 @@ public final class EmbeddedMember implements AutoCloseable {
             if (!left && !lifecycle.awaitRemoval(Duration.ZERO)) {
                 List<String> local = List.of(urls.local());
                 lifecycle.leaving(true);
+                departure.leaving();
                 try (Client own = membershipClients.apply(local);
                         Client cluster = membershipClients.apply(joinEndpoints.isEmpty() ? local : joinEndpoints)) {
                     new Departure(own, cluster, lifecycle).run();
                     left = true;
                 } finally {
                     lifecycle.leaving(left);
+                    if (left) {
+                        departure.left();
+                    } else if (lifecycle.checkReadiness().join().isEmpty()) {
+                        // A removal that has timed out without a quorum may still be committed.
+                        departure.stayed();
+                    }
                 }
             }
         }

@@ -10,6 +10,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +36,15 @@ final class Lifecycle {
 
     private volatile boolean leaving;
 
+    /** Set only while the framework runs, so that it can be unloaded afterwards. */
+    private volatile @Nullable Launched running;
+
     private Lifecycle(ClassLoader host, Runnable afterStart) {
         this.host = host;
         this.afterStart = afterStart;
     }
 
-    /** Takes over an installation and its prepared member. Neither is kept in a field, so that both can be unloaded. */
+    /** Takes over an installation and its prepared member. Neither is kept after the stop, so that both can be unloaded. */
     static Lifecycle start(Installation installation, Launched member, ClassLoader host, Runnable afterStart) {
         Lifecycle lifecycle = new Lifecycle(host, afterStart);
         lifecycle.spawn("quoin-embedded", () -> lifecycle.run(installation, member));
@@ -52,6 +57,33 @@ final class Lifecycle {
 
     CompletableFuture<MemberException> failure() {
         return failure.copy();
+    }
+
+    CompletableFuture<Optional<String>> checkReadiness() {
+        CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+        spawn(
+                "quoin-readiness",
+                () -> result.complete(Optional.of(readinessErrors()).filter(errors -> !errors.isEmpty())));
+        return result;
+    }
+
+    private String readinessErrors() {
+        Launched member = running;
+        if (ending.isDone()) {
+            return ending.join()
+                    .map(cause -> "the member has stopped: " + cause.getMessage())
+                    .orElse("the member is closed");
+        }
+        try {
+            if (member != null
+                    && member.service(Supplier.class.getName(), "(quoin.role=readiness)")
+                            instanceof Supplier<?> checks) {
+                return String.valueOf(((CompletableFuture<?>) checks.get()).get(PROGRESS_SECONDS, TimeUnit.SECONDS));
+            }
+            return "the member's bundles are starting";
+        } catch (Exception e) {
+            return "the member did not finish its checks: " + e;
+        }
     }
 
     /** Sets whether the member's removal is asked for, and therefore no failure. */
@@ -86,6 +118,7 @@ final class Lifecycle {
         }
         afterStart.run();
         Optional<MemberException> reason = ending.join().filter(cause -> !(leaving && cause.isRemoved()));
+        running = null;
         try {
             reason.ifPresent(cause -> LOG.error("stopping the embedded member: {}", cause.getMessage()));
             release(installation, member);
@@ -111,6 +144,7 @@ final class Lifecycle {
             member.start();
             return member;
         });
+        running = member;
         CompletableFuture<?> decided = CompletableFuture.anyOf(serving, ending);
         while (!decided.isDone()) {
             try {

@@ -94,6 +94,22 @@ public final class MemberBuilder {
     }
 
     /**
+     * Lists all members, as in {@code a=http://10.0.0.1:2380}. Every copy of an application gets the same list at every start, and adds only its
+     * {@link #name}. A member without data joins the cluster in place of its former self, and bootstraps one only when all listed members
+     * report that they have no data. Its own entry is its default peer URL, and its default client URL has the port below that.
+     *
+     * @throws IllegalArgumentException if no member is given
+     * @since 1.3
+     */
+    @CanIgnoreReturnValue
+    public MemberBuilder members(String... members) {
+        if (Stream.of(members).allMatch(String::isBlank)) {
+            throw new IllegalArgumentException("members needs at least one name=peerURL");
+        }
+        return flags("--members=" + String.join(",", members));
+    }
+
+    /**
      * Makes a member without data join the running cluster at these client URLs: it adds itself as a learner, catches up, and is promoted.
      * It waits for as long as that takes, and never founds a cluster. A member with data starts as usual.
      *
@@ -110,7 +126,7 @@ public final class MemberBuilder {
 
     /**
      * Sets whether a member that {@linkplain #join joins} first removes the member of its name, once that one is down. Without this, such a
-     * member makes the start fail.
+     * member makes the start fail. It also lets a member that has {@linkplain EmbeddedMember#leave left} set its data aside and join again.
      *
      * @since 1.2
      */
@@ -254,7 +270,7 @@ public final class MemberBuilder {
     List<String> effectiveFlags() {
         String prefix = "--initial-advertise-peer-urls=";
         List<String> all = new ArrayList<>(flags);
-        if (flagNames().stream().noneMatch(name -> name.matches("name|initial-cluster|join|discovery.*"))) {
+        if (flagNames().stream().noneMatch(name -> name.matches("name|initial-cluster|members|join|discovery.*"))) {
             flags.stream()
                     .filter(flag -> flag.startsWith(prefix))
                     .reduce((earlier, later) -> later)
@@ -298,8 +314,9 @@ public final class MemberBuilder {
             List<String> joined = launched.values("join").stream()
                     .filter(url -> !url.isBlank())
                     .toList();
+            DepartureFile departure = new DepartureFile(launched.dataDirectory());
             Lifecycle lifecycle = Lifecycle.start(installation, launched, host, transport::close);
-            return new EmbeddedMember(lifecycle, urls, clientSettings, transport::open, joined);
+            return new EmbeddedMember(lifecycle, urls, clientSettings, transport::open, joined, departure);
         } catch (Exception e) {
             launched.close();
             throw e;

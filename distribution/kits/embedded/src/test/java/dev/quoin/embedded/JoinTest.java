@@ -4,7 +4,6 @@ import static dev.quoin.embedded.Host.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.client.Client;
 import dev.quoin.client.ClientTls;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
@@ -12,70 +11,17 @@ import dev.quoin.itests.support.LoopbackCertificate;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
-import dev.quoin.rpc.etcdserverpb.MemberListRequest;
-import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Members that join and leave by themselves. {@code AdditionTest} has the crashes and conflicts before a member has a log. */
 @Tag("ci")
-class JoinTest {
-    @TempDir
-    Path directory;
-
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
-    private Host host;
-
-    @BeforeEach
-    void openHost() {
-        host = closedLater(new Host(directory));
-    }
-
-    @AfterEach
-    void closeAll() throws Exception {
-        for (AutoCloseable each : started) {
-            each.close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closedLater(T resource) {
-        started.push(resource);
-        return resource;
-    }
-
-    private EmbeddedMember ready(MemberBuilder builder) throws Exception {
-        EmbeddedMember member = closedLater(builder.start());
-        await(member.ready());
-        return member;
-    }
-
-    private String failure(MemberBuilder builder) throws Exception {
-        return await(closedLater(builder.start()).failure()).getMessage();
-    }
-
-    private static List<String> names(Client client) throws Exception {
-        await(client.get("k"));
-        return await(client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()))
-                .getMembersList()
-                .stream()
-                .map(member -> member.getName() + (member.getIsLearner() ? " (learner)" : ""))
-                .sorted()
-                .toList();
-    }
-
-    private static String secureUrl() {
-        return Host.freeUrl().replace("http", "https");
-    }
-
+class JoinTest extends ClusterFixture {
     /** Starts an etcd whose plain client port is only for the test's own commands. */
     private Server securedEtcd(LoopbackCertificate clients, LoopbackCertificate peers, String url) throws IOException {
         SystemEtcd.assumeInstalled();
@@ -219,6 +165,72 @@ class JoinTest {
         // The memory engine starts empty, and has no checkpoint after a crash.
         Program.output("sh", "-c", "rm -f \"$0\"/*.snap*", directory.resolve("a/member/snap"));
         assertThat(Host.get(ready(builder), "/version")).contains("\"etcdserver\":\"3.4");
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberTellsEtcdItsNewAddressAndACopyOfItsDataIsRefused() throws Exception {
+        Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
+        MemberBuilder builder = host.smallMember("a").join(etcd.endpoint());
+        ready(builder).close();
+        assertThat(etcd.print("lease", "list")).contains("found 0 leases");
+        String moved = Host.freeUrl();
+        ready(builder.peerUrls(moved)).close();
+        Path copy = copyOf("a");
+        // A stale flag changes nothing while the recorded URL works.
+        EmbeddedMember member = ready(builder.flags("--initial-advertise-peer-urls=" + Host.freeUrl()));
+
+        assertThat(failure(host.smallMember("a").dataDirectory(copy).join(etcd.endpoint())))
+                .contains("is a copy", moved);
+        assertThat(peerUrls(member.client())).contains(moved);
+        assertThat(await(member.checkReadiness())).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aLearnerThatNeverReturnsBlocksNobodyAndOneThatMovesContinues() throws Exception {
+        Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
+        for (String name : List.of("abandoned", "moving")) {
+            // Nobody can reach it, so it stays a learner.
+            try (EmbeddedMember learner = host.smallMember(name)
+                    .flags("--listen-peer-urls=" + Host.freeUrl())
+                    .join(etcd.endpoint())
+                    .start()) {
+                Await.until(name, () -> etcd.print("member", "list").contains(name));
+                assertThat(await(learner.checkReadiness())).isPresent();
+            }
+        }
+        assertThat(names(ready(host.smallMember("moving").join(etcd.endpoint())).client()))
+                .hasSize(2)
+                .contains("moving");
+        assertThat(names(ready(host.smallMember("abandoned")
+                                .join(etcd.endpoint())
+                                .replace(true))
+                        .client()))
+                .hasSize(3)
+                .contains("abandoned");
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatHasLeftJoinsAgainWithReplaceButNotOneThatWasRemoved() throws Exception {
+        Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
+        MemberBuilder builder =
+                host.smallMember("a").join(etcd.endpoint()).flags("--wal-dir=" + directory.resolve("wal"));
+        ready(builder).leave();
+        assertThat(failure(builder)).contains("removed");
+        ready(builder.replace(true)).leave();
+        // The process may die before it has recorded the outcome.
+        Files.writeString(directory.resolve("a/member/snap/departure"), "leaving\n");
+        EmbeddedMember member = ready(builder);
+        assertThat(directory.resolve("wal/member.set-aside")).isDirectoryContaining("glob:**.wal");
+
+        long id = await(member.client().put("k", "v")).getHeader().getMemberId();
+        Await.that("the removal")
+                .ignoreExceptions()
+                .untilAsserted(() -> etcd.print("member", "remove", Long.toHexString(id)));
+        assertThat(await(member.failure()).isRemoved()).isTrue();
+        assertThat(failure(builder)).contains("removed");
     }
 
     @Test

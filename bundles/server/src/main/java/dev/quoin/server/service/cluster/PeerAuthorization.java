@@ -9,6 +9,7 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.server.http.Responses;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Guards {@code /members/promote/} on the peer port. As in etcd, a follower forwards its client's token in the
@@ -28,16 +29,29 @@ public final class PeerAuthorization {
             serve.run();
             return;
         }
+        var unused = refusal(auth, request).thenAccept(refusal -> {
+            if (refusal.isEmpty()) {
+                serve.run();
+            } else {
+                Responses.refuse(responder, 403, Map.of(), refusal);
+            }
+        });
+    }
+
+    /** Returns why a request lacks the permissions of root, or the empty string. */
+    static CompletableFuture<String> refusal(AuthRequests auth, HttpRequest request) {
+        CompletableFuture<String> refusal = new CompletableFuture<>();
         auth.requireRoot(new Caller(token(request), ""), request.path(), new Reply<>() {
             @Override
             public void done(String user) {
-                serve.run();
+                refusal.complete("");
             }
 
             @Override
             public void failed(MemberException failure) {
-                Responses.refuse(responder, 403, Map.of(), failure.text());
+                refusal.complete(failure.text());
             }
         });
+        return refusal;
     }
 }

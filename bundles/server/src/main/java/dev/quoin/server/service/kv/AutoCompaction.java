@@ -17,6 +17,8 @@ public final class AutoCompaction {
     /** The active compactor; a replaced one is not run again. */
     private volatile @Nullable Compactor current;
 
+    private volatile boolean auto;
+
     public AutoCompaction(Timer ticker, Function<Retention, Compactor> compactors) {
         this.ticker = ticker;
         this.compactors = compactors;
@@ -36,9 +38,19 @@ public final class AutoCompaction {
         }
         Compactor next = parsed.map(compactors).orElse(null);
         current = next;
+        auto = retention.equals(Retention.AUTO);
         if (next != null) {
             ticker.now(() -> round(next));
         }
+    }
+
+    boolean isOn() {
+        return current != null;
+    }
+
+    /** Returns whether the retention is {@link Retention#AUTO}. */
+    boolean isAuto() {
+        return auto;
     }
 
     private void round(Compactor compactor) {

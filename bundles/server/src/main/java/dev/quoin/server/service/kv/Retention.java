@@ -11,6 +11,9 @@ import java.util.Optional;
  */
 public record Retention(boolean byRevision, long amount) {
 
+    /** Keeps one hour in either mode, and nothing while the store is full. */
+    static final String AUTO = "auto";
+
     private static final long HOUR_MILLIS = 3_600_000;
 
     /**
@@ -27,6 +30,9 @@ public record Retention(boolean byRevision, long amount) {
                     case "periodic" -> false;
                     default -> throw new IllegalArgumentException("unknown auto-compaction-mode \"" + mode + "\"");
                 };
+        if (retention.equals(AUTO)) {
+            return Optional.of(new Retention(false, HOUR_MILLIS));
+        }
         long amount;
         if (retention.isEmpty()) {
             amount = 0;

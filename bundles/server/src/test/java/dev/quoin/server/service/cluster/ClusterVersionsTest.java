@@ -7,6 +7,7 @@ import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberVersions;
+import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,7 +91,7 @@ class ClusterVersionsTest {
         members.version("3.4.0");
         versions.monitor();
         assertThat(proposed).isEmpty();
-        members.membership.remove(members.store.begin(), 3);
+        members.membership.remove(members.store.begin(), 3, Removal.REQUESTED);
         versions.monitor();
         assertThat(proposed).containsExactly("3.5.0");
     }
@@ -105,8 +106,8 @@ class ClusterVersionsTest {
         underWay.remove(0).run();
         members.version("3.4.0");
         versions.monitor();
-        members.membership.remove(members.store.begin(), 2);
-        members.membership.remove(members.store.begin(), 3);
+        members.membership.remove(members.store.begin(), 2, Removal.REQUESTED);
+        members.membership.remove(members.store.begin(), 3, Removal.REQUESTED);
         versions.monitor();
         assertThat(proposed).hasSize(1);
     }

@@ -1,0 +1,54 @@
+package dev.quoin.server.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and replaces the small text files in {@code member/snap}. */
+record TextFiles(DataDirectory directory, Disk disk) {
+    private static final int BYTES_MAX = 64 << 10;
+
+    /** Null for a missing file. {@link Disk#exists} would report an I/O error in the same way. */
+    @Nullable
+    String text(String name) throws IOException {
+        try (DiskFile file = disk.openReadOnly(path(name))) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {
+                // A read may return less than was asked for.
+            }
+            return new String(bytes.array(), 0, bytes.position(), UTF_8);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    /** Replaces a file atomically and durably; null deletes it. */
+    void set(String name, @Nullable String content) throws IOException {
+        if (Objects.equals(content, text(name))) {
+            return;
+        }
+        if (content == null) {
+            disk.delete(path(name));
+        } else {
+            Path unfinished = path(name + ".tmp");
+            disk.delete(unfinished);
+            try (DiskFile file = disk.create(unfinished)) {
+                file.write(ByteBuffer.wrap(content.getBytes(UTF_8)), 0);
+                file.sync();
+            }
+            disk.rename(unfinished, path(name));
+        }
+        disk.syncDirectory(directory.snap());
+    }
+
+    Path path(String name) {
+        return directory.snap().resolve(name);
+    }
+}

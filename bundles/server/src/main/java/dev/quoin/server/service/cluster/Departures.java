@@ -1,0 +1,159 @@
+package dev.quoin.server.service.cluster;
+
+import dev.quoin.server.config.MembershipFiles;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.PeerState;
+import dev.quoin.server.membership.Removal;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends the run of a member whose data no longer belongs to its cluster, and decides whether it then joins anew. Any thread. */
+public final class Departures {
+    private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
+    private static final int ATTEMPTS = 5;
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final MemberContext member;
+    private final RequestPipeline pipeline;
+    private final OwnState own;
+    private final MembershipFiles files;
+    private final Ends ends;
+    private final AtomicBoolean ending = new AtomicBoolean();
+
+    /** Whether an earlier process had begun to leave. */
+    private volatile boolean wasLeaving;
+
+    private volatile List<ClusterMember> joining;
+
+    /** The ways in which a run ends: the member is {@code removed}, its directory has to be opened anew, or it has {@code failed}. */
+    public record Ends(Runnable removed, Runnable reopen, Consumer<Throwable> failed) {}
+
+    private interface FileChange {
+        void run() throws IOException;
+    }
+
+    Departures(MemberContext member, RequestPipeline pipeline, OwnState own, MembershipFiles files, Ends ends)
+            throws IOException {
+        this.member = member;
+        this.pipeline = pipeline;
+        this.own = own;
+        this.files = files;
+        this.ends = ends;
+        wasLeaving = !files.departure().isEmpty();
+        joining = files.joining();
+    }
+
+    /** Returns the members that the cluster had when this one joined it; none once it has voted. */
+    List<ClusterMember> joining() {
+        return joining;
+    }
+
+    /** Records that the member serves as a voter: it has joined, and has not left. */
+    void votes() {
+        if (wasLeaving) {
+            wasLeaving = false;
+            write(() -> files.setDeparture(""));
+        }
+        if (!joining.isEmpty()) {
+            joining = List.of();
+            write(() -> files.setJoining(List.of()));
+        }
+    }
+
+    /** Marks the data as obsolete, and has the directory opened anew. That sets the data aside, or refuses it with the reason. */
+    public void obsolete(String reason) {
+        if (ending.compareAndSet(false, true)) {
+            pipeline.guard().stop();
+            write(() -> {
+                files.setDeparture(reason);
+                ends.reopen().run();
+            });
+        }
+    }
+
+    /** Acts on the file by which an operator asks a member of {@code --members} to continue alone. */
+    void lookForForceRequest() {
+        Path request = member.options().directory().forceRequest();
+        if (!member.dependencies().disk().exists(request) || !ending.compareAndSet(false, true)) {
+            return;
+        }
+        pipeline.reads().whenLinearizable(failure -> {
+            if (failure == null) {
+                LOG.warn("the cluster has a quorum; deleting {}", request);
+                write(() -> {
+                    member.dependencies().disk().delete(request);
+                    ending.set(false);
+                });
+            } else if (member.loop().leader() == 0
+                    || !pipeline.connections().reachable(member.loop().leader())) {
+                LOG.warn("found {}; restarting as the only member of the cluster", request);
+                ends.reopen().run();
+            } else {
+                ending.set(false);
+            }
+        });
+    }
+
+    /** Reports a removal that the member has learned by asking. */
+    void learnedOfRemoval() {
+        ends.removed().run();
+    }
+
+    /** Lets a removed member join anew unless an operator has removed it, and otherwise runs {@code stayOut}. */
+    public void afterRemoval(Runnable stayOut) {
+        boolean replaces =
+                own.joinsByItself() && member.dependencies().discovery().replaces();
+        if (replaces && wasLeaving) {
+            obsolete(MembershipFiles.LEFT);
+        } else if (member.options().isListed()) {
+            askWhoRemoved(ATTEMPTS, stayOut);
+        } else if (joining.isEmpty()) {
+            stayOut.run();
+        } else if (replaces && !own.serves()) {
+            // A cluster of etcd cannot tell who removed a learner. Other joining members remove only one that is down.
+            obsolete("the member was removed while it was down, before it had finished joining");
+        } else {
+            write(() -> {
+                files.setJoining(List.of());
+                stayOut.run();
+            });
+        }
+    }
+
+    private void askWhoRemoved(int attempts, Runnable stayOut) {
+        var unused = own.askListed().thenAccept(states -> {
+            List<Removal> removals = Stream.concat(
+                            Stream.of(own.get(member.id())), states.stream().filter(own::isPeer))
+                    .map(PeerState::removal)
+                    .toList();
+            if (removals.contains(Removal.REPLACED)) {
+                obsolete("the cluster has replaced this member");
+            } else if (removals.contains(Removal.REQUESTED) || attempts == 1) {
+                stayOut.run();
+            } else {
+                pipeline.timer().after(RETRY_MILLIS, () -> askWhoRemoved(attempts - 1, stayOut));
+            }
+        });
+    }
+
+    private void write(FileChange change) {
+        boolean queued = pipeline.workers().maintain(() -> {
+            try {
+                change.run();
+            } catch (IOException e) {
+                ends.failed().accept(e);
+            }
+        });
+        if (!queued) {
+            pipeline.timer().after(RETRY_MILLIS, () -> write(change));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.quoin.server.service.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.api.raft.ConfChange;
+import dev.quoin.api.raft.ConfChangeType;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.gocompat.net.EtcdUrls;
+import dev.quoin.server.bootstrap.ObsoleteData;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.MembershipJson;
+import dev.quoin.server.membership.PeerState;
+import dev.quoin.server.membership.PeerUrls;
+import dev.quoin.server.proposal.Proposals;
+import dev.quoin.server.service.MemberContext;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the cluster a member's new peer URLs. The member proposes the change itself, over the connections that it has opened, so it needs
+ * no credentials, and the leader may be etcd. Any thread.
+ */
+final class OwnAddress {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
+
+    private final MemberContext member;
+    private final Proposals proposals;
+    private final OwnState own;
+    private final Departures departures;
+    private final List<String> advertised;
+
+    /** Recorded URLs that differ from the advertised ones, but lead to this process. */
+    private volatile List<String> working = List.of();
+
+    private volatile String obstacle = "it is telling the cluster";
+
+    OwnAddress(MemberContext member, Proposals proposals, OwnState own, Departures departures) {
+        this.member = member;
+        this.proposals = proposals;
+        this.own = own;
+        this.departures = departures;
+        advertised = member.options().advertisePeerUrls();
+    }
+
+    /** Returns why the other members could not find this one after a restart, or the empty string. */
+    String problem(ClusterMember recorded) {
+        String urls = String.join(",", recorded.peerUrls());
+        if (isOutdated(recorded)) {
+            return "the cluster has this member at " + urls + ", and not at " + String.join(",", advertised) + ": "
+                    + obstacle;
+        }
+        return member.options().isListed() && member.membership().voters().size() > 1 && !isReached()
+                ? "no other member connects to " + urls
+                : "";
+    }
+
+    /** With {@code --join}, URLs that work are left alone: an operator may have set them, since etcd reads the flag only at the first start. */
+    private boolean isOutdated(ClusterMember recorded) {
+        return !recorded.isAt(advertised) && (member.options().isListed() || !(recorded.isAt(working) || isReached()));
+    }
+
+    private boolean isReached() {
+        return member.membership().members().stream()
+                .anyMatch(
+                        other -> other.id() != member.id() && member.transport().isReachedBy(other.id()));
+    }
+
+    /** Makes one attempt if the entry of this member among {@code members} is outdated. */
+    CompletableFuture<Void> update(List<ClusterMember> members) {
+        ClusterMember recorded = members.stream()
+                .filter(each -> each.id() == member.id())
+                .findFirst()
+                .orElse(null);
+        if (recorded == null || !isOutdated(recorded) || member.loop().leader() == 0) {
+            return CompletableFuture.allOf();
+        }
+        return own.survey().states(recorded.peerUrls(), member.id()).thenCompose(states -> {
+            for (PeerState state : states) {
+                if (own.isThisProcess(state)) {
+                    working = recorded.peerUrls();
+                } else if (state.runs(member.clusterId(), member.id())) {
+                    departures.obsolete(ObsoleteData.duplicateOf(state));
+                    return CompletableFuture.allOf();
+                }
+            }
+            return isOutdated(recorded) ? propose(recorded, members) : CompletableFuture.allOf();
+        });
+    }
+
+    private CompletableFuture<Void> propose(ClusterMember recorded, List<ClusterMember> members) {
+        Optional<String> refusal = refusal(members.stream()
+                .filter(other -> other.id() != member.id())
+                .flatMap(other -> other.peerUrls().stream())
+                .toList());
+        if (refusal.isPresent()) {
+            obstacle = refusal.get();
+            return CompletableFuture.allOf();
+        }
+        LOG.atInfo()
+                .addKeyValue("from", recorded.peerUrls())
+                .addKeyValue("to", advertised)
+                .log("telling the cluster this member's new peer URLs");
+        byte[] context = MembershipJson.member(
+                        new ClusterMember(member.id(), advertised, recorded.learner(), "", List.of()))
+                .getBytes(UTF_8);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        proposals.propose(
+                proposal -> ConfChange.single(proposal, ConfChangeType.UPDATE_NODE, member.id(), context), outcome -> {
+                    MemberException failure = outcome.failure();
+                    if (failure != null) {
+                        obstacle = failure.text();
+                    }
+                    done.complete(null);
+                });
+        return done;
+    }
+
+    private Optional<String> refusal(List<String> otherUrls) {
+        boolean loopback = advertised.stream().allMatch(EtcdUrls::isLocal)
+                && otherUrls.stream().noneMatch(EtcdUrls::isLocal);
+        if ((loopback && !otherUrls.isEmpty())
+                || !PeerUrls.valid(advertised, member.membership().clusterVersion())) {
+            return Optional.of("the other members could not use that; correct --initial-advertise-peer-urls");
+        }
+        return Collections.disjoint(advertised, otherUrls)
+                ? Optional.empty()
+                : Optional.of("another member still has that URL; start it elsewhere, or use 'etcdctl member update'");
+    }
+}

@@ -1,0 +1,171 @@
+package dev.quoin.server.service.cluster;
+
+import dev.quoin.api.peer.PeerTransport;
+import dev.quoin.server.bootstrap.ClusterSearch;
+import dev.quoin.server.concurrent.MemberExecutors;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.PeerState;
+import dev.quoin.server.membership.Removal;
+import dev.quoin.server.membership.SelfPromotion;
+import dev.quoin.server.membership.WaitLog;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a member with {@code --members} or {@code --join} a voter at its current address. While it is one and has a leader, this sends
+ * nothing. Otherwise it asks the listed members every second, because all that its own log names may have moved or been replaced.
+ */
+public final class OwnMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnMembership.class);
+    private static final long ROUND_MILLIS = 1_000;
+
+    private final MemberContext member;
+    private final MemberExecutors.Timer timer;
+    private final OwnState own;
+    private final Departures departures;
+    private final OwnAddress address;
+    private final SelfPromotion promotion;
+    private final WaitLog log;
+    private final boolean active;
+
+    private CompletableFuture<?> round = CompletableFuture.allOf();
+
+    /** What the listed members have said about a cluster without a leader, or the empty string. */
+    private volatile String diagnosis = "";
+
+    OwnMembership(MemberContext member, RequestPipeline pipeline, OwnState own, Departures departures) {
+        this.member = member;
+        this.own = own;
+        this.departures = departures;
+        timer = pipeline.timer();
+        address = new OwnAddress(member, pipeline.proposals(), own, departures);
+        promotion = new SelfPromotion(
+                member.options().isListed()
+                        ? (id, urls) -> askListedToPromote()
+                        : member.dependencies().discovery()::promote);
+        log = new WaitLog(member.clock(), problem -> LOG.warn("this member is not ready: {}", problem));
+        active = own.joinsByItself();
+    }
+
+    void start() {
+        if (active) {
+            timer.every(ROUND_MILLIS, this::check);
+            timer.now(this::promote);
+        }
+    }
+
+    void stop() {
+        promotion.cancel();
+    }
+
+    /** Returns whether the member looks after its own membership. */
+    public boolean isActive() {
+        return active;
+    }
+
+    /** Returns why the cluster cannot count on this member's vote, or the empty string. Any thread. */
+    public String problem() {
+        ClusterMember recorded = member.membership().member(member.id());
+        if (member.loop().leader() == 0 && !diagnosis.isEmpty()) {
+            return diagnosis;
+        } else if (recorded == null || !own.serves()) {
+            return "it has not caught up with a leader";
+        }
+        String misplaced = address.problem(recorded);
+        return misplaced.isEmpty() && recorded.learner() ? "it is a learner, and waits for its promotion" : misplaced;
+    }
+
+    /** Returns whether the member votes, and needs no further call to have joined. Any thread. */
+    public boolean hasJoined() {
+        return problem().isEmpty() && !promotion.isAsking();
+    }
+
+    private void check() {
+        String problem = problem();
+        log.waitingFor(problem);
+        if (member.options().isListed()) {
+            departures.lookForForceRequest();
+        }
+        if (problem.isEmpty() && member.loop().leader() != 0) {
+            diagnosis = "";
+        } else if (round.isDone()) {
+            round = own.askListed().thenCompose(this::reconnect);
+        }
+    }
+
+    private CompletableFuture<Void> reconnect(List<PeerState> listed) {
+        diagnosis = diagnose(listed);
+        List<PeerState> peers = listed.stream()
+                .filter(state -> own.isPeer(state)
+                        && !member.membership().removed(state.self().id()))
+                .toList();
+        for (PeerState peer : peers) {
+            if (peer.removal() != Removal.NONE) {
+                departures.learnedOfRemoval();
+            } else if (member.transport().activeSince(peer.self().id()) == 0) {
+                member.transport().putPeer(peer.self().id(), peer.self().peerUrls());
+            }
+        }
+        // A member that needs a snapshot catches up only after the leader has its address.
+        List<ClusterMember> local = member.membership().member(member.id()) == null
+                ? departures.joining()
+                : member.membership().members();
+        return address.update(peers.stream()
+                .filter(PeerState::leads)
+                .findFirst()
+                .map(PeerState::members)
+                .orElse(local));
+    }
+
+    private String diagnose(List<PeerState> listed) {
+        String empty = names(listed, state -> !state.hasData());
+        String foreign = names(listed, state -> state.hasData() && state.clusterId() != member.clusterId());
+        if (!foreign.isEmpty()) {
+            return "its data is of another cluster than that of " + foreign + "; check --data-dir";
+        }
+        return empty.isEmpty()
+                ? ""
+                : "the cluster has no leader, and there is no data on " + empty + ". "
+                        + ClusterSearch.lostQuorumAdvice(member.options());
+    }
+
+    private static String names(List<PeerState> states, Predicate<PeerState> which) {
+        return states.stream().filter(which).map(state -> state.self().name()).collect(Collectors.joining(", "));
+    }
+
+    private void promote() {
+        timer.after(own.votes() ? ROUND_MILLIS : SelfPromotion.STEP_MILLIS, this::promote);
+        long leader = member.loop().leader();
+        // A follower of etcd 3.4 with authentication lets a promotion time out, so the leader is asked first.
+        List<ClusterMember> members = member.membership().members().stream()
+                .sorted(Comparator.comparing(each -> each.id() != leader))
+                .toList();
+        PeerTransport peers = member.transport();
+        if (own.serves()
+                && !member.membership().removed(member.id())
+                && !promotion.step(member.id(), members, id -> peers.activeSince(id) != 0 && peers.isReachedBy(id))) {
+            departures.votes();
+        }
+    }
+
+    private CompletableFuture<Void> askListedToPromote() {
+        List<String> urls = member.membership().voters().stream()
+                .filter(voter -> member.transport().activeSince(voter.id()) != 0)
+                .flatMap(voter -> voter.peerUrls().stream())
+                .toList();
+        return own.survey()
+                .ask(urls, member.id())
+                .thenCompose(answers -> own.survey().askToJoin(answers, own.get(member.id())))
+                .thenCompose(obstacle -> obstacle.isEmpty()
+                        ? CompletableFuture.allOf()
+                        : CompletableFuture.failedFuture(new IOException(obstacle)));
+    }
+}

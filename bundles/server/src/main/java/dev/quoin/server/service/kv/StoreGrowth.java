@@ -1,0 +1,114 @@
+package dev.quoin.server.service.kv;
+
+import dev.quoin.rpc.etcdserverpb.AlarmMember;
+import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.CompactionRequest;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.apply.HeapLimit;
+import dev.quoin.server.proposal.Proposals;
+import dev.quoin.server.service.MemberContext;
+import dev.quoin.server.service.RequestPipeline;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after a store that fills up. Under NOSPACE, the retention {@code auto} gives up the history, and a member of {@code --members}
+ * disarms the quota's alarm once there is room. A member that nobody compacts warns when it is half full. The timer's thread.
+ */
+public final class StoreGrowth {
+    static final long INTERVAL_MILLIS = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreGrowth.class);
+    private static final double WARNING_SHARE = 0.5;
+
+    /** The margin keeps the alarm from returning with the next write. */
+    private static final double ROOM_SHARE = 0.95;
+
+    private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private final MemberContext member;
+    private final RequestPipeline pipeline;
+    private final AutoCompaction compaction;
+    private final AtomicInteger pending = new AtomicInteger();
+    private long compactRevision;
+    private long compactedAt;
+    private long warnedAt;
+    private volatile String warning = "";
+
+    StoreGrowth(MemberContext member, RequestPipeline pipeline, AutoCompaction compaction) {
+        this.member = member;
+        this.pipeline = pipeline;
+        this.compaction = compaction;
+        compactedAt = member.clock().nanos();
+        warnedAt = compactedAt - HOUR_NANOS;
+    }
+
+    /** Returns the warning about a store that is not compacted, or the empty string. Any thread. */
+    public String warning() {
+        return warning;
+    }
+
+    void run() {
+        warnUnlessCompacted();
+        List<AlarmMember> alarms = member.alarms().get(AlarmType.NOSPACE).stream()
+                .filter(this::isResponsibleFor)
+                .toList();
+        if (alarms.isEmpty() || pending.get() > 0) {
+            return;
+        }
+        long revision = member.keyValues().revision();
+        if (compaction.isAuto() && revision > compactRevision) {
+            LOG.atWarn().addKeyValue("revision", revision).log("the store is full; compacting all of its history");
+            pipeline.proposals()
+                    .propose(
+                            InternalRaftRequest.newBuilder()
+                                    .setCompaction(
+                                            CompactionRequest.newBuilder().setRevision(revision)),
+                            counted());
+        }
+        for (AlarmMember alarm : alarms) {
+            if (member.options().isListed()
+                    && !member.alarms().temporary(alarm)
+                    && member.quota().usedShare() < ROOM_SHARE) {
+                LOG.info("the store is below its quota again; disarming alarm NOSPACE");
+                pipeline.noSpace().disarm(alarm.getMemberID(), counted());
+            }
+        }
+    }
+
+    /** The leader stands in for a member that is down or removed. */
+    private boolean isResponsibleFor(AlarmMember alarm) {
+        return alarm.getMemberID() == member.id()
+                || (member.loop().leading() && !pipeline.connections().reachable(alarm.getMemberID()));
+    }
+
+    private Proposals.Completion counted() {
+        pending.incrementAndGet();
+        return outcome -> pending.decrementAndGet();
+    }
+
+    /** A client may do the compactions, as Kubernetes does. */
+    private void warnUnlessCompacted() {
+        long now = member.clock().nanos();
+        if (compactRevision != member.keyValues().compactRevision()) {
+            compactRevision = member.keyValues().compactRevision();
+            compactedAt = now;
+        }
+        boolean neglected = !compaction.isOn()
+                && compactRevision < member.keyValues().revision()
+                && (compactRevision <= 0 || now - compactedAt >= HOUR_NANOS);
+        HeapLimit heap = member.quota().heapLimit();
+        double share = neglected ? Math.max(member.quota().usedShare(), heap == null ? 0 : heap.usedShare()) : 0;
+        warning = share < WARNING_SHARE
+                ? ""
+                : "the store is " + Math.round(100 * share)
+                        + " % full, and its history is not being compacted; set --auto-compaction-retention, or writes will fail with NOSPACE";
+        if (!warning.isEmpty() && now - warnedAt >= HOUR_NANOS) {
+            warnedAt = now;
+            LOG.warn(warning);
+        }
+    }
+}

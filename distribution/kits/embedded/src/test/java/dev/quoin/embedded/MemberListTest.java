@@ -1,0 +1,143 @@
+package dev.quoin.embedded;
+
+import static dev.quoin.embedded.Host.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.client.Client;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.LoopbackCertificate;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.SystemEtcd;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Real members with one list. {@code MemberListSimulationTest} has the faults. */
+@Tag("ci")
+class MemberListTest extends ClusterFixture {
+    private final Map<String, String> urls = new TreeMap<>();
+
+    private MemberBuilder copy(String name) {
+        return EmbeddedMember.builder()
+                .name(name)
+                .dataDirectory(directory.resolve(name))
+                .temporaryDirectory(host.temporary())
+                .features("storage-xodus", "api-v3", "auth")
+                .clientUrls(Host.freeUrl())
+                .client(client -> client.failoverTimeout(Await.LIMIT))
+                .members(urls.entrySet().stream().map(Object::toString).toArray(String[]::new));
+    }
+
+    private List<EmbeddedMember> startAll(Function<String, MemberBuilder> settings) throws Exception {
+        List<EmbeddedMember> members = urls.keySet().stream()
+                .map(name -> closedLater(settings.apply(name).start()))
+                .toList();
+        for (EmbeddedMember member : members) {
+            await(member.ready());
+        }
+        return members;
+    }
+
+    private static void awaitReason(EmbeddedMember member, String reason) {
+        Await.until(reason, () -> await(member.checkReadiness()).orElse("").contains(reason));
+    }
+
+    @Test
+    void copiesWithPeerTlsAndAuthenticationReplaceALostDiskAndAdmitNoUnlistedMember() throws Exception {
+        LoopbackCertificate peers = LoopbackCertificate.create(directory, "peers");
+        List.of("a", "b", "c").forEach(name -> urls.put(name, secureUrl()));
+        Function<String, MemberBuilder> secured =
+                name -> copy(name).flags(peers.flags("peer-")).flags("--bcrypt-cost=4");
+        List<EmbeddedMember> members = startAll(secured);
+        await(members.get(0).client().put("k", "v"));
+        SystemEtcd.assumeInstalled();
+        String endpoint = "--endpoints=" + members.get(1).clientUrls().get(0);
+        Program.output("etcdctl", endpoint, "user", "add", "root:ripe-plum");
+        Program.output("etcdctl", endpoint, "auth", "enable");
+        members.get(0).close();
+        assertThat(await(members.get(0).checkReadiness())).contains("the member is closed");
+
+        EmbeddedMember a = ready(secured.apply("a")
+                .dataDirectory(directory.resolve("new disk"))
+                .client(client -> client.credentials("root", "ripe-plum")));
+        assertThat(Host.value(a, "k")).isEqualTo("v");
+        assertThat(await(a.checkReadiness())).isEmpty();
+
+        urls.put("d", secureUrl());
+        EmbeddedMember unlisted = closedLater(secured.apply("d").start());
+        awaitReason(unlisted, "authentication is enabled");
+        assertThat(Host.get(unlisted, "/livez")).contains(" 200 ");
+        assertThat(Host.get(unlisted, "/readyz")).contains(" 503 ");
+        assertThat(names(a.client())).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    @Tag("long")
+    void allMoveAtOnceACopyWaitsOneLeavesAndASurvivorIsForced() throws Exception {
+        List.of("a", "b", "c").forEach(name -> urls.put(name, Host.freeUrl()));
+        List<EmbeddedMember> members = startAll(this::copy);
+        await(members.get(0).client().put("k", "v"));
+        members.forEach(EmbeddedMember::close);
+        Path copied = copyOf("c");
+        urls.replaceAll((name, url) -> Host.freeUrl());
+        members = startAll(this::copy);
+        EmbeddedMember a = members.get(0);
+
+        try (EmbeddedMember second =
+                copy("c").dataDirectory(copied).peerUrls(Host.freeUrl()).start()) {
+            awaitReason(second, "has this member's name, and is running");
+            assertThat(copied.resolve("member.set-aside/wal")).isDirectory();
+            assertThat(peerUrls(a.client())).containsExactlyInAnyOrderElementsOf(urls.values());
+        }
+
+        members.get(2).leave();
+        assertThat(failure(copy("c"))).contains("removed");
+        ready(copy("c").replace(true)).close();
+
+        members.get(1).close();
+        EmbeddedMember b = closedLater(
+                copy("b").dataDirectory(directory.resolve("new disk")).start());
+        awaitReason(b, "force-new-cluster");
+        awaitReason(a, "force-new-cluster");
+        Files.createFile(directory.resolve("a/force-new-cluster"));
+        await(b.ready());
+        assertThat(Host.value(ready(copy("c")), "k")).isEqualTo("v");
+        assertThat(names(b.client())).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void nospaceEndsAfterADeletionWithoutACommand() throws Exception {
+        urls.put("a", Host.freeUrl());
+        Client client = ready(copy("a").flags("--quota-backend-bytes=1000000")).client();
+        String value = "x".repeat(20_000);
+        AtomicInteger count = new AtomicInteger();
+        Supplier<Boolean> put = () -> client.put("k" + count.incrementAndGet(), value)
+                .handle((done, failure) -> failure == null)
+                .join();
+        Await.until("NOSPACE", () -> !put.get());
+        for (int i = 1; i <= count.get(); i++) {
+            await(client.delete("k" + i));
+        }
+        awaitLog("alarm disarmed");
+        Await.until("a put", put::get);
+    }
+
+    @Test
+    void contradictionsAreRefusedByName() {
+        urls.put("a", Host.freeUrl());
+        assertThatThrownBy(copy("b")::start).hasMessageContainingAll("--name", "--members");
+        for (String flag : List.of(
+                "--join=" + Host.freeUrl(), "--initial-cluster=a=" + urls.get("a"), "--force-new-cluster=true")) {
+            assertThatThrownBy(copy("a").flags(flag)::start)
+                    .hasMessageContainingAll("--members", flag.substring(0, flag.indexOf('=')));
+        }
+    }
+}

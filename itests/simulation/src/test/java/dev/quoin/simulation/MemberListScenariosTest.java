@@ -1,0 +1,275 @@
+package dev.quoin.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.Caller;
+import dev.quoin.env.fixture.Crash;
+import dev.quoin.raft.RaftCores;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
+import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
+import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
+import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.server.OpenedMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What copies with {@code --members} do, and refrain from, in situations that random faults do not produce. */
+class MemberListScenariosTest {
+    private static final Path FORCE = Path.of("/data/force-new-cluster");
+    private static final long MINUTE = 60_000;
+
+    private World world;
+    private Copies copies;
+
+    private void create(int size) {
+        world = new World(1, new RaftCores(), unused -> Settings.plain(size, 1_000, "3.5"));
+        copies = new Copies(world);
+    }
+
+    private void start(int size, Map<String, Object> more) {
+        create(size);
+        Map<String, Object> flags = new HashMap<>(Copies.flags(copies.machines()));
+        flags.putAll(more);
+        copies.machines().forEach(machine -> machine.commission(flags, 0));
+        copies.awaitAllVoting();
+        assertThat(put("kept")).isCompleted();
+    }
+
+    private Machine copy(int index) {
+        return world.machines().get(index);
+    }
+
+    private OpenedMember first() {
+        return copy(0).member();
+    }
+
+    private <T> Answer<T> call(Consumer<Answer<T>> request) {
+        Answer<T> answer = new Answer<>();
+        request.accept(answer);
+        copies.await("the answer", answer::isDone);
+        return answer;
+    }
+
+    private Answer<PutResponse> put(String key) {
+        return call(reply -> first().keyValues()
+                .put(
+                        Caller.LOCAL,
+                        PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(key))
+                                .build(),
+                        reply));
+    }
+
+    private void assertAllHaveTheData() throws IOException {
+        copies.awaitAllVoting();
+        for (Machine machine : copies.machines()) {
+            assertThat(machine.member().holds("kept")).isTrue();
+        }
+    }
+
+    private void assertNothingIsWrittenForAMinute() {
+        copies.pass(10_000);
+        long applied = first().applied();
+        copies.pass(MINUTE);
+        assertThat(first().applied()).isEqualTo(applied);
+    }
+
+    @Test
+    void aMajorityDoesNotBootstrapWhileANameDoesNotResolve() {
+        create(3);
+        copy(2).address().resolves(false);
+        copies.start(() -> 0);
+        copies.pass(2 * MINUTE);
+        assertThat(copies.machines()).allMatch(machine -> machine.member() == null);
+        assertThat(copy(0).search().waitingFor()).contains("m3 at http://m3:2380");
+
+        copy(2).address().resolves(true);
+        copies.awaitAllVoting();
+        assertNothingIsWrittenForAMinute();
+    }
+
+    @Test
+    void copiesWithDifferentListsDoNotBootstrap() {
+        create(3);
+        copy(0).commission(Copies.flags(copies.machines().subList(0, 2)), 0);
+        copy(1).commission(Copies.flags(copies.machines()), 0);
+        copy(2).commission(Copies.flags(copies.machines()), 0);
+        copies.pass(MINUTE);
+        assertThat(copies.machines())
+                .allMatch(machine -> machine.search().waitingFor().contains("the same --members"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void afterAMajorityHasLostItsDisksAllWaitForTheStepThatTheyName(int size) throws IOException {
+        start(size, Map.of());
+        copies.pass(1_000);
+        copies.machines().subList(size / 2, size).forEach(machine -> machine.loseDisk(100));
+        copies.pass(2 * MINUTE);
+        assertThat(copy(size - 1).search().waitingFor()).contains("touch " + FORCE);
+        assertThat(first().membershipProblem()).contains("touch " + FORCE);
+
+        copy(0).disk().create(FORCE).close();
+        copy(size - 1).disk().create(FORCE).close();
+        assertAllHaveTheData();
+        assertThat(copies.machines()).noneMatch(machine -> machine.disk().exists(FORCE));
+    }
+
+    @Test
+    void aClusterWithAQuorumIsNotForced() throws IOException {
+        start(3, Map.of());
+        Set<Long> ids = first().members(false);
+        copy(0).disk().create(FORCE).close();
+        copies.pass(MINUTE);
+        assertThat(first().members(false)).isEqualTo(ids);
+        assertThat(copy(0).disk().exists(FORCE)).isFalse();
+    }
+
+    @Test
+    void aMemberThatAnOperatorRemovedStaysOut() {
+        start(3, Map.of());
+        MemberRemoveRequest removal =
+                MemberRemoveRequest.newBuilder().setID(copy(2).member().id()).build();
+        this.<MemberRemoveResponse>call(reply -> first().cluster().remove(Caller.LOCAL, removal, reply));
+        assertNothingIsWrittenForAMinute();
+        assertThat(copy(2).removed()).isTrue();
+        assertThat(first().members()).hasSize(2);
+    }
+
+    @Test
+    void aDiskThatReturnsAfterItsMemberWasReplacedIsSetAside() throws IOException {
+        start(3, Map.of());
+        long former = copy(2).member().id();
+        Runnable mount = copy(2).unmountDisk();
+        copies.awaitAllVoting();
+        mount.run();
+        assertAllHaveTheData();
+        assertThat(copy(2).member().id()).isNotEqualTo(former);
+        assertThat(copy(2).disk().exists(Path.of("/data/member.set-aside/wal"))).isTrue();
+    }
+
+    @Test
+    void aRunningMemberIsNotReplacedByAProcessWithItsName() {
+        start(3, Map.of());
+        Map<String, Object> flags = new HashMap<>(Copies.flags(copies.machines()));
+        flags.put("name", "m3");
+        copy(3).commission(flags, 0);
+        assertNothingIsWrittenForAMinute();
+        assertThat(copy(3).search().waitingFor()).contains("has this member's name, and is running");
+
+        long id = copy(2).member().id();
+        copy(2).crash(Crash.KEEP_UNSYNCED, 20_000);
+        copies.pass(MINUTE);
+        assertThat(first().members(false)).contains(id);
+    }
+
+    @Test
+    void anAbandonedLearnerIsRemovedAndJoinsAgainWhenItReturns() throws IOException {
+        start(5, Map.of());
+        copy(4).loseDisk(100);
+        copies.await("the learner starts", () -> copy(4).member() != null);
+        copy(4).crash(Crash.KEEP_UNSYNCED, (int) (2 * MINUTE));
+        copy(3).loseDisk(100);
+        copies.pass(MINUTE);
+        assertThat(Copies.votes(copy(3))).isTrue();
+        assertAllHaveTheData();
+    }
+
+    @Test
+    void anOperatorsLearnerIsNotRemoved() {
+        start(3, Map.of());
+        MemberAddRequest addition = MemberAddRequest.newBuilder()
+                .setIsLearner(true)
+                .addPeerURLs("http://standby:2380")
+                .build();
+        this.<MemberAddResponse>call(reply -> first().cluster().add(Caller.LOCAL, addition, reply))
+                .join();
+        copy(2).loseDisk(100);
+        assertNothingIsWrittenForAMinute();
+        assertThat(copy(2).search().waitingFor()).contains("too many learner");
+    }
+
+    @Test
+    void aMemberThatNobodyCanReachIsNotReady() {
+        start(3, Map.of());
+        copy(2).address().resolves(false);
+        copy(2).crash(Crash.KEEP_UNSYNCED);
+        copies.pass(MINUTE);
+        assertThat(copy(2).member().membershipProblem()).isEqualTo("no other member connects to http://m3:2380");
+    }
+
+    @Test
+    void aClusterAdoptsTheListAndGrowsByALongerOne() throws IOException {
+        create(3);
+        world.startMembers();
+        copies.awaitAllVoting();
+        put("kept").join();
+        Set<Long> ids = first().members(false);
+        for (Machine machine : copies.machines()) {
+            machine.crash(Crash.KEEP_UNSYNCED);
+            machine.commission(Copies.flags(copies.machines()), 0);
+            copies.awaitAllVoting();
+        }
+        assertThat(first().members(false)).isEqualTo(ids);
+        copy(0).loseDisk(100);
+        assertAllHaveTheData();
+
+        copy(3).commission(Copies.flags(world.machines()), 0);
+        copies.await("the fourth copy votes", () -> Copies.votes(copy(3)));
+    }
+
+    private void fill(IntFunction<String> keys) {
+        for (int i = 0; !put(keys.apply(i)).isCompletedExceptionally(); i++) {
+            assertThat(i).isLessThan(1_000);
+        }
+    }
+
+    @Test
+    void nospaceEndsByItselfWhenThereIsRoom() {
+        start(3, Map.of("quota$_$backend$_$bytes", 20_000L));
+        fill(i -> "overwritten");
+        copies.pass(5_000);
+        assertThat(first().alarms()).isEmpty();
+
+        fill(i -> "new" + i);
+        assertNothingIsWrittenForAMinute();
+        assertThat(first().alarms()).isNotEmpty();
+        DeleteRangeRequest deletion = DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("new1"))
+                .setRangeEnd(ByteString.copyFromUtf8("nex"))
+                .build();
+        this.<DeleteRangeResponse>call(reply -> first().keyValues().deleteRange(Caller.LOCAL, deletion, reply))
+                .join();
+        copies.pass(5_000);
+        assertThat(put("more")).isCompleted();
+    }
+
+    @Test
+    void aChosenRetentionIsKeptUnderNospaceAndAHalfFullMemberWarns() {
+        start(3, Map.of("quota$_$backend$_$bytes", 20_000L, "auto$_$compaction$_$retention", "0"));
+        copies.pass(2_000);
+        assertThat(first().growthWarning()).isEmpty();
+        IntStream.range(0, 55).forEach(i -> put("overwritten").join());
+        copies.pass(2_000);
+        assertThat(first().growthWarning()).contains("56 % full", "--auto-compaction-retention");
+
+        fill(i -> "overwritten");
+        copies.pass(MINUTE);
+        assertThat(first().alarms()).isNotEmpty();
+        assertThat(first().store().compactRevision()).isNotPositive();
+    }
+}
