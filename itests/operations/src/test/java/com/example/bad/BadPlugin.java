@@ -89,12 +89,14 @@ public final class BadPlugin implements RequestFilter, Authenticator, HttpHandle
     @Override
     public Backend open(Path directory) throws BackendException {
         Fault.at("engine start");
-        Backend engine = delegate.open(directory);
+        Fault.whileArmed("engine fails");
+        Backend engine = WrongAnswers.open(delegate, directory, () -> Fault.wrongAnswer(directory));
         return (Backend) Proxy.newProxyInstance(
                 Backend.class.getClassLoader(), new Class<?>[] {Backend.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("apply")
                             && Thread.currentThread().getName().equals("backend-writer")) {
                         Fault.at("engine request");
+                        Fault.whileArmed("engine fails");
                     }
                     return method.invoke(engine, arguments);
                 });

@@ -30,6 +30,23 @@ public final class Fault implements BundleActivator {
         return PLANNED.equals(text);
     }
 
+    /** Returns which of the {@link WrongAnswers} is due: from the examination on, from the copy on, or in the trial's writes. */
+    static String wrongAnswer(Path store) {
+        boolean due = PLANNED.startsWith("engine examination")
+                || (PLANNED.startsWith("engine copy")
+                        && store.getFileName().toString().startsWith("bad-"))
+                || (PLANNED.startsWith("engine trial")
+                        && Thread.currentThread().getName().equals("backend-writer"));
+        return due ? PLANNED.substring(PLANNED.lastIndexOf(' ') + 1) : "";
+    }
+
+    /** Throws for as long as a file of this name is beside the armed one. */
+    static void whileArmed(String name) {
+        if (Files.exists(ARMED.resolveSibling(name))) {
+            strike("throws");
+        }
+    }
+
     static void at(String place) {
         if (PLANNED.startsWith(place)) {
             strike(PLANNED);

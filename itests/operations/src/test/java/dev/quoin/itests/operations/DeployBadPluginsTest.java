@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -75,6 +77,10 @@ final class DeployBadPluginsTest {
                 Stream.of("start", "request", "stop").forEach(moment -> rows.add(kind + " " + moment + " " + fault));
             }
         }
+        Stream.of("loses", "keeps", "reorders", "truncates", "forgets")
+                .forEach(fault -> rows.add("engine examination " + fault));
+        Stream.of("loses", "reorders", "truncates", "forgets").forEach(fault -> rows.add("engine copy " + fault));
+        Stream.of("loses", "keeps", "truncates").forEach(fault -> rows.add("engine trial " + fault));
         return Stream.concat(
                         rows.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
                         Stream.of(
@@ -86,6 +92,15 @@ final class DeployBadPluginsTest {
     private void deploy(String row) throws IOException {
         long began = System.nanoTime();
         CompletableFuture<String> apply = startApply(row);
+        if (row.equals("engine trial keeps")) {
+            // Only a compaction deletes revisions.
+            Await.that("the end of the command")
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> {
+                        cluster.member(0).tryPrint("compact", revision(), ROOT);
+                        return apply.isDone();
+                    });
+        }
         Await.until(
                 "the end of the command or of a member",
                 () -> apply.isDone() || !cluster.members().stream().allMatch(Server::isAlive));
@@ -110,8 +125,32 @@ final class DeployBadPluginsTest {
         assertThat(error).containsPattern(cause(row)).contains(needsRestart ? "restart" : "It was rolled back");
         assertThat(victim.quoin("bundles")).containsPattern("com.example.bad +1.0.0");
         assertThat(victim.print("get", "--prefix", "forbidden/", ROOT)).isEmpty();
+        if (row.matches("engine (examination|copy|trial) .*")) {
+            assertNothingLost(victim);
+        }
         System.out.println("The row '" + row + "' passed in "
                 + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
+    }
+
+    /** The restart empties the member's caches. */
+    private void assertNothingLost(Server victim) throws IOException {
+        victim.restart();
+        load.takeFailures();
+        assertThat(victim.quoin("backend", "list")).containsPattern("xodus +yes");
+        String revision = "--rev=" + revision();
+        Set<String> hashes = new HashSet<>();
+        for (Server member : cluster.members()) {
+            member.print("get", "allowed", ROOT);
+            hashes.add(member.print("endpoint", "hashkv", revision, ROOT).split(", ", -1)[1]);
+        }
+        assertThat(hashes).hasSize(1);
+        load.takeFailures();
+    }
+
+    private String revision() throws IOException {
+        return cluster.member(0)
+                .print("get", "allowed", "-w=json", ROOT)
+                .replaceFirst("(?s).*\"revision\":(\\d+).*", "$1");
     }
 
     private CompletableFuture<String> startApply(String row) throws IOException {
@@ -144,6 +183,8 @@ final class DeployBadPluginsTest {
         return switch (row.substring(row.lastIndexOf(' ') + 1)) {
             case "lenient" -> "must be refused, but passed";
             case "throws" -> "IllegalStateException";
+            case "loses", "keeps", "reorders", "truncates", "forgets" ->
+                row.contains("examination") ? "failed its examination" : "the copy differs from the store";
             case "lacks" -> "com.example.codec.Hex";
             // A blocked event loop may be the one that answers the other members.
             case "hangs", "blocks" ->
