@@ -17,6 +17,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -79,6 +80,8 @@ public final class Examination {
             examination.examine();
         } catch (EngineMissingException | NoSpaceException e) {
             throw e;
+        } catch (FileSystemException e) {
+            throw new BackendException("cannot use " + scratch + ": " + FailureText.of(e, scratch), e);
         } catch (IOException | RuntimeException e) {
             // Never a DamagedStoreException, for which the member would replace its real store.
             throw new EngineFaultException(

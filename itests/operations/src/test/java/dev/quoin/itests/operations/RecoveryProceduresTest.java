@@ -127,7 +127,15 @@ final class RecoveryProceduresTest {
             Files.writeString(
                     file, Files.readString(file, ISO_8859_1).replace(key, "x".repeat(key.length())), ISO_8859_1);
         }
-        victim.startReady();
+        victim.launch();
+        Await.until("the start or its refusal", () -> victim.hasExited() || victim.printed("ready to serve"));
+        if (engine.equals("memory") && victim.hasExited()) {
+            // The record lies between its checkpoint and its newest snapshot.
+            assertThat(victim.log()).contains("run etcdutl rebuild");
+            rebuild();
+            victim.launch();
+        }
+        victim.awaitReady();
         assertThat(files("member/wal", ".*[.]broken")).isNotEmpty();
         assertWhole();
     }
