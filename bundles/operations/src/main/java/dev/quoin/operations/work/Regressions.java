@@ -95,8 +95,8 @@ final class Regressions {
     }
 
     /**
-     * A component may be renamed or dropped as long as the bundle offers as many services of its interfaces as before. One that
-     * declares no service needs a successor.
+     * A plugin may drop components, unless none is left, which suggests a faulty build. Then, and in Quoin's own bundles, the bundle must
+     * offer as many services of a lost component's interfaces as before, and one that declares no service needs a successor.
      */
     private Optional<OperationException> removed(Predicate<ComponentState> counts) {
         String prefix = bundle.getBundleId() + "/";
@@ -106,6 +106,9 @@ final class Regressions {
         List<List<String>> then = worked.stream().map(Map.Entry::getValue).toList();
         List<List<String>> left =
                 now.stream().filter(counts).map(ComponentState::services).toList();
+        if (!left.isEmpty() && !InstalledBundles.isOurs(bundle)) {
+            return Optional.empty();
+        }
         return worked.stream()
                 .filter(component -> now.stream().noneMatch(state -> state.key().equals(component.getKey())))
                 .filter(component -> component.getValue().isEmpty()
@@ -151,6 +154,9 @@ final class Regressions {
 
     /** Advice that is appended to the reason, because the launcher passes on only the reason. */
     private String wayOut() {
+        if (before.deployed() && !InstalledBundles.isOurs(bundle)) {
+            return " (if that is intended, first apply a file without the bundle)";
+        }
         String name = InstalledBundles.shortName(bundle);
         return name.equals("operations")
                 ? " (if that is intended, put the jar into quoin.updates and restart the member)"

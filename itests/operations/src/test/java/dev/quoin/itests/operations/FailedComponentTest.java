@@ -100,10 +100,11 @@ final class FailedComponentTest {
     }
 
     @Test
-    void aComponentMayBeRenamedButIsDroppedOnlyWhileItsBundleIsStopped() throws IOException {
+    void aComponentMayBeRenamedOrDroppedButTheLastOnlyWhileItsBundleIsStopped() throws IOException {
         member.quoin("bundle", "install", jar("1.0.0", component("first", false), component("second", false)));
         member.quoin("bundle", "update", BUNDLE, jar("2.0.0", component("first", false), component("renamed", false)));
-        String smaller = jar("3.0.0", component("first", false));
+        member.quoin("bundle", "update", BUNDLE, jar("2.1.0", component("renamed", false)));
+        String smaller = jar("3.0.0");
 
         assertFailed(
                 member.tryQuoin("bundle", "update", BUNDLE, smaller),
