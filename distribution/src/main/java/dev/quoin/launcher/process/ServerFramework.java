@@ -17,6 +17,7 @@ import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
 import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.BundleRefresh;
+import dev.quoin.launcher.update.PluginAdvice;
 import dev.quoin.launcher.update.Updates;
 import dev.quoin.settings.update.FallbackJars;
 import java.io.File;
@@ -30,12 +31,15 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
@@ -61,6 +65,9 @@ import org.osgi.framework.wiring.FrameworkWiring;
 public final class ServerFramework {
     private static final int FIRST_LEVEL_OF_OURS = 10;
     private static final long STOP_MILLIS_MAX = 10_000;
+
+    /** After this time, a bundle whose start has not returned is named in a warning. */
+    private static final long START_SECONDS = 30;
     /** Netty, protobuf and Xodus look for these, and do without where they are missing. */
     public static final String SYSTEM_PACKAGES = "sun.misc,sun.nio.ch";
 
@@ -79,6 +86,7 @@ public final class ServerFramework {
     private final StartOrder order = new StartOrder();
     private final @Nullable String updatesDirectory;
     private final AddedBundles added;
+    private final PluginAdvice advice;
     private final ClassPathBundles classPath;
     private Consumer<String> warnings = warning -> {};
     private Runnable whenServing = () -> {};
@@ -98,6 +106,10 @@ public final class ServerFramework {
         this.updatesDirectory = properties.get(FrameworkFacts.UPDATES);
         this.added = new AddedBundles(properties.get(FrameworkFacts.BUNDLES), warning -> warnings.accept(warning));
         this.classPath = classPath;
+        this.advice = new PluginAdvice(Stream.of(FrameworkFacts.BUNDLES, FrameworkFacts.UPDATES)
+                .flatMap(name -> Stream.ofNullable(properties.get(name)))
+                .map(Path::of)
+                .toList());
     }
 
     /** Prepares a framework that keeps its files in {@code cache}; {@code more} are further properties of it. */
@@ -233,7 +245,11 @@ public final class ServerFramework {
             }
             new ConfigurationWriter(context).write(configurations);
             for (Bundle bundle : installed.subList(ours, installed.size())) {
-                start(bundle);
+                if (added.contains(bundle) || updates.installed().contains(bundle)) {
+                    startWatched(bundle);
+                } else {
+                    start(bundle);
+                }
             }
             started.set(true);
         } catch (InvalidSyntaxException e) {
@@ -281,7 +297,7 @@ public final class ServerFramework {
     private void offerFailure(BundleContext context) {
         offer(context, ServiceRoles.FATAL, reason -> {
             if (!serving.takes(reason) && !takenByOperation(context, reason)) {
-                failure.complete(reason);
+                failure.complete(advice.addTo(reason));
             }
         });
         offer(context, ServiceRoles.RETIRED, retirement::complete);
@@ -319,6 +335,34 @@ public final class ServerFramework {
         }
     }
 
+    /** A plugin's start runs on this thread, so one that never returns would block the member in silence. */
+    private void startWatched(Bundle bundle) throws Refusal {
+        CountDownLatch returned = new CountDownLatch(1);
+        Thread watcher = new Thread(() -> warnIfSlow(bundle, returned), "quoin-start-watch");
+        watcher.setDaemon(true);
+        watcher.start();
+        try {
+            start(bundle);
+        } finally {
+            returned.countDown();
+        }
+    }
+
+    private void warnIfSlow(Bundle bundle, CountDownLatch returned) {
+        try {
+            if (!returned.await(START_SECONDS, TimeUnit.SECONDS)) {
+                warnings.accept(advice.addTo(
+                        "the bundle " + bundle.getSymbolicName() + " has not started within " + START_SECONDS + " s"));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    PluginAdvice advice() {
+        return advice;
+    }
+
     private void start(Bundle bundle) throws Refusal {
         if (bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null) {
             return;
@@ -327,7 +371,8 @@ public final class ServerFramework {
             bundle.start(Bundle.START_TRANSIENT | Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {
             if (!added.contains(bundle)) {
-                throw new Refusal(Form.FATAL, "the bundle " + bundle + " does not start: " + e.getMessage());
+                throw new Refusal(
+                        Form.FATAL, advice.addTo("the bundle " + bundle + " does not start: " + e.getMessage()));
             }
             added.failed(bundle, e);
         }

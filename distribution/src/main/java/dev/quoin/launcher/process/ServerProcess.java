@@ -237,7 +237,11 @@ public final class ServerProcess {
             if (caller.isPresent()) {
                 // A service manager restarts only a process that has failed.
                 status = 1;
-                log.write(LogLevel.ERROR, "a bundle called System.exit; shutting down", "at", caller.orElseThrow());
+                log.write(
+                        LogLevel.ERROR,
+                        framework.advice().addTo("a bundle called System.exit; shutting down"),
+                        "at",
+                        caller.orElseThrow());
             } else {
                 log.write(LogLevel.INFO, "received signal; shutting down");
                 drainClients();
