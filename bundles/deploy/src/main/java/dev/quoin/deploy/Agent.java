@@ -161,6 +161,10 @@ final class Agent {
                         config.data$_$dir().isEmpty() ? config.name() + ".etcd" : config.data$_$dir(), "quoin.deploy")
                 .toAbsolutePath();
         StateStore store = new StateFile(directory, services);
+        if (!store.get().joined()) {
+            // Without a key the member cannot tell what it must run. One that has served keeps what it runs.
+            keys.requireAny();
+        }
         JarStore jars = new JarStore(directory.resolve("jars"));
         MemberCluster cluster = new MemberCluster(
                 services,

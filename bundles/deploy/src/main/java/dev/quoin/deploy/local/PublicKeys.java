@@ -23,6 +23,14 @@ public record PublicKeys(List<String> sources) implements Trust {
         }
     }
 
+    /** Throws if no source yields a key. */
+    public void requireAny() throws DeployException {
+        List<String> problems = new ArrayList<>();
+        if (read(problems).isEmpty()) {
+            throw new DeployException(String.join("; ", problems) + "; correct --deploy-public-keys");
+        }
+    }
+
     /** Returns a message for each source that yields no key. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
