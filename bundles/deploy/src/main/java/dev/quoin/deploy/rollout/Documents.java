@@ -14,6 +14,7 @@ import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,9 @@ public final class Documents {
     private long wrongRevision = -1;
 
     private long wrongSince;
+    /** The value of the key, if {@link #wasPublishedHere} denies it. */
+    private volatile String copied = "";
+
     private volatile String refused = "";
     private volatile String obstacle = "";
     /** The document of the cluster from whose snapshot this one was restored under another name. It is never run. */
@@ -158,7 +162,9 @@ public final class Documents {
     private String refusal(View view, long serial) {
         try {
             trust.admitToRun(SignedDeployment.parse(view.document()), view.cluster(), serial);
-            return "";
+            return view.document().equals(copied)
+                    ? "it was copied from another cluster of this name; delete it, or apply its file to this cluster"
+                    : "";
         } catch (DeployException e) {
             return e.reason();
         }
@@ -249,7 +255,29 @@ public final class Documents {
         if (restored && !found.cluster().equals(view.cluster()) && found.purpose() != Deployment.Purpose.CHECK) {
             inherited = new Known(signed, recorded, "");
         }
-        accept(signed, view, restored && !added ? recorded : Outcome.ROLLING);
+        copied = isNewCluster(others) || !unverified.isEmpty() || wasPublishedHere(found, view, others)
+                ? ""
+                : view.document();
+        if (copied.isEmpty()) {
+            accept(signed, view, restored && !added ? recorded : Outcome.ROLLING);
+        }
+    }
+
+    /**
+     * A document that was published here names members of this cluster, and builds on their deployment. One that fails this test came
+     * without its jars and without any member's check. If this member has only missed a deployment, a named peer delivers the
+     * document, and the key counts if none of them answers.
+     */
+    private boolean wasPublishedHere(Deployment found, View view, List<Peer> others) {
+        Content base = found.previous().withEngine("");
+        boolean buildsOnOurs = Stream.of(current.content(), current.previous())
+                .anyMatch(own -> own.withEngine("").equals(base));
+        List<Peer> named = others.stream()
+                .filter(peer -> found.members().contains(peer.id()))
+                .toList();
+        return found.members().contains(view.id())
+                ? buildsOnOurs
+                : !named.isEmpty() && (buildsOnOurs || named.stream().noneMatch(Peer::follows));
     }
 
     private boolean isNewCluster(List<Peer> others) {
