@@ -13,6 +13,7 @@ package dev.quoin.deploy.format;
  * @param makesTrials false for a member of release 1.1.0, which reports none of the following
  * @param requests the requests that the new code has seen in its trial, or -1 if there was none
  * @param stuck whether a plugin hung when the member took it back, so that it needs a restart
+ * @param onTrial whether it has changed, and can still fail the rollout; release 1.2.0 does not report it
  */
 public record Progress(
         String digest,
@@ -26,7 +27,8 @@ public record Progress(
         String refused,
         boolean makesTrials,
         long requests,
-        boolean stuck) {
+        boolean stuck,
+        boolean onTrial) {
     public static final Progress NONE = new Progress("", 0, Outcome.COMPLETE, "", Phase.PENDING, "", false, false, "");
 
     /** Creates the progress of a member that makes no trials. */
@@ -40,7 +42,7 @@ public record Progress(
             boolean holdsClients,
             boolean joined,
             String refused) {
-        this(digest, serial, outcome, failure, phase, activity, holdsClients, joined, refused, false, -1, false);
+        this(digest, serial, outcome, failure, phase, activity, holdsClients, joined, refused, false, -1, false, false);
     }
 
     /** Describes the phase in a few words. */

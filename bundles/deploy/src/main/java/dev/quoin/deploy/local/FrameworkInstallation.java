@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.jar.Attributes;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -53,6 +54,7 @@ public final class FrameworkInstallation implements Installation {
     private final RequestTrial requests;
     private final FileHashes hashes = new FileHashes();
     private BooleanSupplier abandoned = () -> false;
+    private @Nullable CallWatch lastWatch;
 
     public FrameworkInstallation(
             BundleContext context,
@@ -97,6 +99,7 @@ public final class FrameworkInstallation implements Installation {
     public void limit(Duration stepTimeout, BooleanSupplier condition) {
         services.stepTimeout = stepTimeout;
         abandoned = condition;
+        lastWatch = null;
     }
 
     @Override
@@ -150,6 +153,7 @@ public final class FrameworkInstallation implements Installation {
     public long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
             throws DeployException {
         CallWatch watch = new CallWatch(requests, bundles);
+        lastWatch = watch;
         release.run();
         return requests.follow(watch, time, abandoned, progress);
     }
@@ -310,12 +314,7 @@ public final class FrameworkInstallation implements Installation {
     public void verify(Content content, List<String> excused) throws DeployException {
         settle(() -> {
             Operations operations = idle().operations();
-            for (Map.Entry<String, List<String>> failed :
-                    operations.failedComponents().entrySet()) {
-                if (!excused.contains(failed.getKey())) {
-                    throw new DeployException(failed.getKey() + ": " + String.join("; ", failed.getValue()));
-                }
-            }
+            requireComponents(operations, excused);
             return Stream.concat(
                             absentFilters(operations)
                                     .filter(filter -> !excused.contains(filter.bundle()))
@@ -328,6 +327,25 @@ public final class FrameworkInstallation implements Installation {
                     .findFirst()
                     .orElse("");
         });
+    }
+
+    @Override
+    public void recheck(List<String> excused) throws DeployException {
+        String failure = lastWatch == null ? "" : lastWatch.failure();
+        ManagedBundles managed = services.bundles.get();
+        if (!failure.isEmpty()) {
+            throw new DeployException(failure);
+        } else if (managed != null && !OperationRunner.isBusy(managed.operations())) {
+            requireComponents(managed.operations(), excused);
+        }
+    }
+
+    private static void requireComponents(Operations operations, List<String> excused) throws DeployException {
+        for (var failed : operations.failedComponents().entrySet()) {
+            if (!excused.contains(failed.getKey())) {
+                throw new DeployException(failed.getKey() + ": " + String.join("; ", failed.getValue()));
+            }
+        }
     }
 
     private interface Probe {

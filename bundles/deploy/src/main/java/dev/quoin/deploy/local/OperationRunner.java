@@ -65,7 +65,7 @@ record OperationRunner(Services services, JarStore jars) {
         throw new DeployException("the bundle operations is of an earlier release than the bundle deploy; revert it");
     }
 
-    private static boolean isBusy(Operations operations) {
+    static boolean isBusy(Operations operations) {
         return operations
                 .latest()
                 .filter(operation -> !operation.step().isLast())

@@ -84,12 +84,18 @@ public record RolloutPlanner(
     }
 
     private boolean isComplete() {
+        return allHaveChanged()
+                && members().noneMatch(member -> member.progress().onTrial());
+    }
+
+    /** Returns whether the rollout waits for no other member's change. */
+    public boolean allHaveChanged() {
         return others.stream().noneMatch(other -> hasWork(other) || isAwaited(other))
                 && (turns.returning() || turns.silent().isEmpty())
                 && hearsQuorum();
     }
 
-    private boolean hearsQuorum() {
+    public boolean hearsQuorum() {
         return voters().filter(Peer::isUp).count() >= quorum();
     }
 

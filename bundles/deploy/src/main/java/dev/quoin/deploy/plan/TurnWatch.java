@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Remembers what one member has heard from the others, in order to tell which of them fell silent in its turn. One thread uses it. */
+/** Remembers what one member has heard from the others, in order to tell which of them fell silent in its turn or its trial. One thread uses it. */
 public final class TurnWatch {
     /**
      * What has become of the members whose turn it was.
      *
      * @param returning whether the members are going back to code that has served before
-     * @param silent the IDs of those that stopped answering in their turn
+     * @param silent the IDs of those that stopped answering in their turn or their trial
      * @param failure why the rollout fails because of one of them, or the empty string
      * @param deaf the IDs of those that answer, but have not learned of the return in time
      */
@@ -55,9 +55,9 @@ public final class TurnWatch {
                 long since = silentSince.computeIfAbsent(id, key -> now);
                 if (peer == null) {
                     failure = Optional.ofNullable(heard.get(id)).map(Peer::name).orElse(id)
-                            + ": it was removed from the cluster in its turn";
+                            + ": it was removed from the cluster" + moment(id);
                 } else if (now - since >= limit) {
-                    failure = peer.name() + ": it stopped answering in its turn" + lastStep(id)
+                    failure = peer.name() + ": it stopped answering" + moment(id) + lastStep(id)
                             + "; the new code may have ended or blocked it, so see its log and restart it";
                 }
             }
@@ -88,8 +88,13 @@ public final class TurnWatch {
         Progress theirs = last.progress();
         boolean informed = theirs.digest().equals(digest) && failed == (theirs.outcome() == Outcome.FAILED);
         return (informed && theirs.phase() != Progress.Phase.PENDING)
-                ? theirs.phase() == Progress.Phase.CHANGING || theirs.stuck()
+                ? theirs.phase() == Progress.Phase.CHANGING || theirs.stuck() || theirs.onTrial()
                 : named || (last.learner() && !failed);
+    }
+
+    private String moment(String id) {
+        Peer last = heard.get(id);
+        return last != null && last.progress().onTrial() ? " after its turn" : " in its turn";
     }
 
     private String lastStep(String id) {

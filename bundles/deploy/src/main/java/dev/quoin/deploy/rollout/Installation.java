@@ -43,6 +43,9 @@ public interface Installation extends ChangePlanner.Resolver {
     /** Runs {@code release}, and throws if the bundles fail on a request within the time. Returns the number of their requests. */
     long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress) throws DeployException;
 
+    /** Throws if the bundles that this change last watched have failed on a request since, or a component has. It does not wait. */
+    void recheck(List<String> excused) throws DeployException;
+
     /** Switches the engine with a trial, and returns the number of the engine's calls in it. */
     long switchEngine(String engine, Duration trial, Consumer<String> progress) throws DeployException;
 

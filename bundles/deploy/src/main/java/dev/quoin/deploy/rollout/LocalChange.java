@@ -49,6 +49,10 @@ final class LocalChange {
     /** Whether the plugins have passed their trial, and no bundle has changed since. */
     private boolean tried;
 
+    /** The bundles that had failed before the change, and are not its concern. */
+    private List<String> excused = List.of();
+
+    private boolean onTrial;
     private long requests = -1;
     private volatile boolean abandoned;
 
@@ -114,20 +118,22 @@ final class LocalChange {
                 installation.process(),
                 judges ? self.name() : "",
                 returning ? target : before,
-                affected(target, managed, earlier.turn().affected()));
+                earlier.turn().affected());
         store.save(state.intending(
                 new Intent(true, target, managed, broken, earlier.step(), earlier.attempts(), turn), undo));
         installation.hold(turn.affected());
     }
 
-    private List<String> affected(Content target, List<String> managed, List<String> earlier) throws DeployException {
-        Set<String> changed = new TreeSet<>(earlier);
-        new ChangePlanner(target, managed)
-                .outstanding(installation.inventory())
-                .forEach(change -> changed.addAll(change.bundles()));
-        Map<String, Set<String>> readers = installation.readers();
-        installation.unconfigured(target).forEach(pid -> changed.addAll(readersOf(pid, readers)));
-        return List.copyOf(installation.withDependents(changed));
+    /** Makes requests wait for the filters that the next step changes. Those that a later step changes serve until then. */
+    private void hold(List<String> bundles, List<String> pids, Map<String, Set<String>> readers)
+            throws DeployException, IOException {
+        LocalState state = store.get();
+        Set<String> changed = new TreeSet<>(state.intent().turn().affected());
+        changed.addAll(bundles);
+        pids.forEach(pid -> changed.addAll(readersOf(pid, readers)));
+        List<String> affected = List.copyOf(installation.withDependents(changed));
+        store.save(state.intending(state.intent().affecting(affected), state.undo()));
+        installation.hold(affected);
     }
 
     private static List<String> readersOf(String pid, Map<String, Set<String>> readers) {
@@ -173,6 +179,7 @@ final class LocalChange {
             }
         }
         if (!due.isEmpty()) {
+            hold(List.of(), due, readers);
             announce(CONFIGURE);
             tried = false;
             installation.configure(target, due);
@@ -193,6 +200,7 @@ final class LocalChange {
             List<String> pids = unconfigured.stream()
                     .filter(pid -> next.replaces() && readersOf(pid, readers).contains(next.name()))
                     .toList();
+            hold(next.bundles(), pids, readers);
             make(
                     next,
                     new Installation.Swap(
@@ -215,12 +223,13 @@ final class LocalChange {
 
     private Result finish(Intent intent) throws DeployException, IOException {
         Content target = intent.target();
-        List<String> excused = intent.broken().stream()
+        excused = intent.broken().stream()
                 .filter(name -> hasFailed() || !target.bundleNames().contains(name))
                 .toList();
         announce("check the components and filters");
         installation.verify(target, excused);
-        if (judges()) {
+        onTrial = judges();
+        if (onTrial) {
             tryPlugins(deployment.trial().samples());
             installation.verify(target, excused);
         }
@@ -229,6 +238,19 @@ final class LocalChange {
         LocalState state = store.get();
         store.save(state.reaching(deployment.goal(state.outcome()), hasFailed() ? 0 : deployment.serial()));
         return Result.DONE;
+    }
+
+    /** Returns whether the change is done, and its trial decides over the rollout. */
+    boolean isOnTrial() {
+        return onTrial;
+    }
+
+    /** Throws if the new code has failed since the change. The last check also demands that the member and its filters work. */
+    void recheck(boolean last) throws DeployException {
+        if (last) {
+            installation.verify(deployment.content(), excused);
+        }
+        installation.recheck(excused);
     }
 
     /** Checks the samples before any client's request reaches a changed filter, and then watches those requests. */

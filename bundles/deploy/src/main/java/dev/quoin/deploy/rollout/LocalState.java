@@ -3,6 +3,7 @@ package dev.quoin.deploy.rollout;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Progress.Phase;
 import dev.quoin.deploy.format.SignedDeployment;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +50,11 @@ public record LocalState(
             turn = Objects.requireNonNullElse(turn, Turn.NONE);
         }
 
+        Intent affecting(List<String> bundles) {
+            Turn next = new Turn(turn.serial(), turn.process(), turn.judge(), turn.fallback(), bundles);
+            return new Intent(open, target, managed, broken, step, attempts, next);
+        }
+
         Intent at(String next) {
             return new Intent(open, target, managed, broken, next, next.equals(step) ? attempts + 1 : 1, turn);
         }
@@ -61,7 +67,7 @@ public record LocalState(
      * @param process identifies the run of the process; it is empty in a change that release 1.1.0 began
      * @param judge the member's name if its trial decides over the rollout, else the empty string
      * @param fallback what the member then starts with
-     * @param affected the bundles whose code or configuration changes, and those that depend on them
+     * @param affected the bundles whose code or configuration the steps so far have changed, and those that depend on them
      */
     public record Turn(long serial, String process, String judge, Content fallback, List<String> affected) {
         static final Turn NONE = new Turn(0, "", "", Content.EMPTY, List.of());
@@ -101,8 +107,16 @@ public record LocalState(
         return outcome == Outcome.FAILED ? !isApplied && running.equals(deployment.previous()) : isApplied;
     }
 
+    /** Returns the phase of a member that is not blocked. */
+    Phase phase(Deployment deployment) {
+        if (intent.open()) {
+            return isChangingTo(deployment) ? Phase.CHANGING : Phase.PENDING;
+        }
+        return hasReached(deployment) ? Phase.DONE : Phase.PENDING;
+    }
+
     /** An open change that is left from an earlier deployment gives a member no precedence in the rollout of new code. */
-    boolean isChangingTo(Deployment deployment) {
+    private boolean isChangingTo(Deployment deployment) {
         long begunFor = intent.turn().serial();
         return begunFor == 0 || begunFor == deployment.serial() || deployment.isReturn(outcome);
     }

@@ -46,7 +46,7 @@ public final class Reconciler {
 
     private boolean stuckInReturn;
     private boolean undoesRollback;
-    private long requests = -1;
+    private MemberTrial trial;
     private long lastActive;
     private long nextPoll;
 
@@ -69,6 +69,7 @@ public final class Reconciler {
         this.documents = documents;
         this.millis = millis;
         this.optional = optional;
+        trial = new MemberTrial(store.get(), documents.current());
         nextPoll = millis.getAsLong();
         lastActive = nextPoll;
     }
@@ -129,7 +130,7 @@ public final class Reconciler {
                             : "this member runs deployment {}",
                     documents.current().serial());
             change = null;
-            requests = running.requests();
+            trial = new MemberTrial(running);
             configurationProblem = "";
             reset();
             installation.hold(List.of());
@@ -189,7 +190,7 @@ public final class Reconciler {
         long serial = documents.current().serial();
         if (documents.update(view, others)) {
             reset();
-            requests = -1;
+            trial = new MemberTrial(store.get(), documents.current());
             if (documents.current().serial() == serial) {
                 // A verified copy has replaced one that was edited.
                 restoreConfigurations();
@@ -203,6 +204,7 @@ public final class Reconciler {
         // A member that holds its clients may change out of turn, so it first admits them if it can.
         admitClients(view);
         RolloutPlanner planner = planner(view, others);
+        trial.review(planner);
         RolloutPlanner.Action action = planner.next();
         if (action instanceof RolloutPlanner.TakeTurn turn) {
             undoesRollback = planner.failureUndoesRollback();
@@ -276,6 +278,7 @@ public final class Reconciler {
 
     private void conclude(Outcome outcome, String failure) throws IOException {
         boolean heldBack = setback.awaitsQuorum();
+        trial.end();
         store.save(store.get().concluding(outcome, failure).at(""));
         reset();
         if (outcome == Outcome.FAILED) {
@@ -344,18 +347,12 @@ public final class Reconciler {
     private Phase phase() {
         LocalState state = store.get();
         Deployment deployment = documents.current();
-        if (setback.blocks()) {
-            return Phase.BLOCKED;
-        } else if (state.intent().open()) {
-            // The others must not wait for a member that cannot go on, because it does not serve or a plugin hangs.
-            boolean late =
-                    millis.getAsLong() - lastActive > 2 * deployment.trial().stepMillis();
-            if (change == null && (late || !installation.stuck().isEmpty())) {
-                return Phase.BLOCKED;
-            }
-            return state.isChangingTo(deployment) ? Phase.CHANGING : Phase.PENDING;
-        }
-        return state.hasReached(deployment) ? Phase.DONE : Phase.PENDING;
+        // The others must not wait for a member that cannot go on, because it does not serve or a plugin hangs.
+        boolean late = millis.getAsLong() - lastActive > 2 * deployment.trial().stepMillis();
+        boolean stalled = state.intent().open()
+                && change == null
+                && (late || !installation.stuck().isEmpty());
+        return setback.blocks() || stalled ? Phase.BLOCKED : state.phase(deployment);
     }
 
     private void report(String text) {
@@ -391,7 +388,8 @@ public final class Reconciler {
                 state.joined(),
                 documents.refused(),
                 true,
-                requests,
-                stuckInReturn);
+                trial.requests(),
+                stuckInReturn,
+                trial.isOpen());
     }
 }

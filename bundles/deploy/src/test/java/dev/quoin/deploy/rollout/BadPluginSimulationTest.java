@@ -14,6 +14,9 @@ import dev.quoin.deploy.plan.Rollout;
 import dev.quoin.itests.support.Seeded;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** What a plugin can do to a member in its turn, on three members and on five. */
 final class BadPluginSimulationTest {
@@ -75,6 +78,58 @@ final class BadPluginSimulationTest {
         });
         victim.stop(0);
         requireEnd(cluster, FIRST.withEngine("xodus"), Outcome.FAILED);
+    }
+
+    @Seeded(count = 2)
+    void aMemberThatFailsDuringTheLastTurnFailsTheRollout(long seed) {
+        for (int size : SIZES) {
+            Map<String, Consumer<SimulatedMember>> faults = new TreeMap<>();
+            faults.put(
+                    "it fails on a request", member -> member.afterTurn = () -> Fault.FAILS_ON_REQUESTS.strike(member));
+            faults.put("a component has failed", member -> member.failsCheck = true);
+            faults.put("it restarted after its turn", member -> member.stop(0));
+            faults.put("it stopped answering after its turn", member -> member.stop(FOR_LONG));
+            faults.forEach((cause, fault) -> {
+                SimulatedCluster cluster = atFirst(seed, size);
+                cluster.publish(SECOND, FIRST);
+                // Each member pauses after its switch of engines, so the last one is still in its turn.
+                cluster.members.forEach(member -> member.inTrial = () -> member.restartAt = cluster.now + 1);
+                cluster.runUntil(() -> cluster.members.stream()
+                        .allMatch(member -> member.inventory.engine().equals("mvstore")));
+                SimulatedMember victim = cluster.members.stream()
+                        .filter(member -> member.id.equals(cluster.begun.get(0)))
+                        .findFirst()
+                        .orElseThrow();
+                assertThat(victim.process.progress().onTrial())
+                        .as("whether the rollout is still open")
+                        .isTrue();
+                fault.accept(victim);
+                cluster.run(120_000);
+
+                victim.restartAt = 0;
+                requireEnd(cluster, FIRST.withEngine("xodus"), Outcome.FAILED);
+                assertThat(cluster.any().get().failure()).startsWith(victim.id + ": " + cause);
+            });
+        }
+    }
+
+    @Seeded(count = 2)
+    void aFailureAtTheLastMomentIsNeverOverruled(long seed) {
+        for (int millis = 0; millis < 6_000; millis += 300) {
+            SimulatedCluster cluster = atFirst(seed, 3);
+            cluster.publish(SECOND, FIRST);
+            cluster.runUntil(() -> cluster.begun.size() == 3);
+            cluster.run(millis);
+            List<SimulatedMember> struck = new ArrayList<>();
+            SimulatedMember victim = cluster.any();
+            victim.afterTurn = () -> {
+                struck.add(victim);
+                Fault.FAILS_ON_REQUESTS.strike(victim);
+            };
+            cluster.settle();
+            requireEnd(
+                    cluster, struck.isEmpty() ? SECOND : FIRST, struck.isEmpty() ? Outcome.COMPLETE : Outcome.FAILED);
+        }
     }
 
     private static void requireFirstFilter(SimulatedMember member) {

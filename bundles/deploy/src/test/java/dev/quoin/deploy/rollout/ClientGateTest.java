@@ -11,6 +11,7 @@ import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
 import dev.quoin.deploy.format.SignedDeployment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -197,6 +198,38 @@ final class ClientGateTest {
         cluster.settle();
 
         assertThat(member.watched).containsExactly("filter", "importer");
+    }
+
+    @Test
+    void aFilterThatIsRemovedServesWhileAnotherBundleIsInstalled() {
+        List<List<String>> held = new ArrayList<>();
+        member.atInstall = () -> held.add(member.held);
+        member.atStop = () -> held.add(member.held);
+        Artifact other = new Artifact("other", "1.0.0", Sha256.of("other"), 1, List.of());
+        cluster.publish(Content.EMPTY.withBundles(List.of(other)), FIRST);
+        cluster.settle();
+        assertThat(held).containsExactly(List.of("other"), List.of("filter", "other"));
+    }
+
+    @Test
+    void aKeyThatIsCopiedFromAClusterOfTheSameNameStopsNoMember() {
+        String first = cluster.document;
+        cluster.publish(SECOND, FIRST);
+        for (String copied : List.of(first, cluster.document)) {
+            // A cluster that is built again at the same addresses has the same member IDs.
+            for (String prefix : List.of("m", "other")) {
+                SimulatedCluster rebuilt = new SimulatedCluster(1, 3);
+                rebuilt.members.replaceAll(each -> new SimulatedMember(each.id.replace("m", prefix), rebuilt));
+                rebuilt.settle();
+                rebuilt.document = copied;
+                rebuilt.run(30_000);
+                rebuilt.any().stop(0);
+                rebuilt.add("joiner");
+                rebuilt.run(30_000);
+                assertThat(rebuilt.members)
+                        .allSatisfy(each -> assertThat(each.gate).as(each.id).isEmpty());
+            }
+        }
     }
 
     private static Content filter(int version) {

@@ -89,7 +89,7 @@ final class RolloutSimulationTest {
             cluster.settle();
             LocalState end = cluster.any().get();
             Content reached = end.outcome() == Outcome.FAILED ? FIRST : SECOND;
-            assertThat(end.failure()).matches("|m.: its process ended in its turn.*");
+            assertThat(end.failure()).matches("|m.: (its process ended in|it restarted after) its turn.*");
             requireEnd(cluster, reached, end.outcome());
             cluster.add("joiner").learner = cluster.random.nextBoolean();
             requireEnd(cluster, reached, end.outcome());
@@ -100,7 +100,8 @@ final class RolloutSimulationTest {
             odd.dies = cluster.random.nextBoolean();
             cluster.publish(SECOND, FIRST);
             requireEnd(cluster, FIRST.withEngine("xodus"), Outcome.FAILED);
-            assertThat(cluster.any().get().failure()).containsAnyOf(odd.id + ": ", "its process ended in its turn");
+            assertThat(cluster.any().get().failure())
+                    .containsAnyOf(odd.id + ": ", "its process ended in its turn", "it restarted after its turn");
         });
     }
 

@@ -146,6 +146,8 @@ final class SimulatedCluster {
         if (member.get().outcome() != Outcome.FAILED) {
             assertThat(members)
                     .as("the first failure stops the rollout")
+                    // A member whose turn is over may fail just as the next one begins.
+                    .filteredOn(other -> !other.get().failure().contains("after its turn"))
                     .noneMatch(other -> other.get().outcome() == Outcome.FAILED
                             && other.get().signed().equals(member.get().signed()));
             begun.add(member.id);

@@ -74,6 +74,12 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
 
     /** What the new code does in this member's trial. */
     Misbehaviour inTrial = () -> {};
+    /** What the new code does between this member's turn and the end of the rollout. */
+    Misbehaviour afterTurn = () -> {};
+
+    /** What a new bundle does when this member installs it. */
+    Misbehaviour atInstall = () -> {};
+
     /** What the running code does when this member replaces or uninstalls it. */
     Misbehaviour atStop = () -> {};
     /** The time for which the process stays down after a crash, or -1 for a few seconds. */
@@ -291,6 +297,9 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
         if (change.replaces() || change.kind() == Change.Kind.UNINSTALL) {
             atStop.happen();
         }
+        if (change.kind() == Change.Kind.INSTALL) {
+            atInstall.happen();
+        }
         if (restartsMember(change.name())) {
             cluster.restarts(this);
         }
@@ -389,6 +398,11 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
             watching = false;
         }
         return 1;
+    }
+
+    @Override
+    public void recheck(List<String> excused) throws DeployException {
+        afterTurn.happen();
     }
 
     @Override
