@@ -79,7 +79,7 @@
       <groupId>dev.quoin</groupId>
       <artifactId>gocompat</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -7,6 +7,7 @@ import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.reconcile.Failures;
 import dev.quoin.client.reconcile.Store;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -88,11 +89,10 @@ public final class ChangeDelivery implements RangeCache.Observer {
     private void deliverNext() {
         Change change = take();
         if (change != null) {
-            try {
-                requireNonNull(listener).accept(change);
-            } catch (Throwable e) {
-                failures.reportEach(Failures.thrownBy("the listener for " + KeyRange.quoted(change.key()), e));
-            }
+            SafeCaller.run(
+                    () -> requireNonNull(listener).accept(change),
+                    e -> failures.reportEach(
+                            Failures.thrownBy("the listener for " + KeyRange.quoted(change.key()), e)));
             serial.execute(this::deliverNext);
         }
     }

@@ -1,12 +1,11 @@
 package dev.quoin.client.cache;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Promise;
 import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.reconcile.Store;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.util.Comparator;
@@ -73,12 +72,9 @@ public final class LeaderObserver implements RangeCache.Observer {
         }
         serial.execute(() -> {
             backlog.addAndGet(-bytes);
-            try {
-                if (!done.isDone()) {
-                    listener.accept(leader);
-                }
-            } catch (Throwable e) {
-                done.completeExceptionally(new CompletionException(printable(e)));
+            if (!done.isDone()) {
+                SafeCaller.run(
+                        () -> listener.accept(leader), e -> done.completeExceptionally(new CompletionException(e)));
             }
         });
     }

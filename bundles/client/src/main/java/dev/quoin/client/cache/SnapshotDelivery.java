@@ -2,6 +2,7 @@ package dev.quoin.client.cache;
 
 import dev.quoin.client.connection.Backoff;
 import dev.quoin.client.connection.SerialExecutor;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.time.Duration;
@@ -85,20 +86,21 @@ public final class SnapshotDelivery implements RangeCache.Observer {
     }
 
     private void deliver() {
-        try {
-            listener.accept(entries.sorted());
+        if (SafeCaller.run(() -> listener.accept(entries.sorted()), this::pauseAfter)) {
             listenerFailure = Status.Code.OK;
             backoff.reset();
-        } catch (Throwable e) {
-            Status status = Status.fromThrowable(e);
-            if (status.getCode() != listenerFailure) {
-                listenerFailure = status.getCode();
-                report(status);
-            }
-            long end = System.nanoTime() + backoff.nextNanos(RETRY_MAX);
-            while (!closed && end - System.nanoTime() > 0) {
-                park(end - System.nanoTime());
-            }
+        }
+    }
+
+    private void pauseAfter(Throwable e) {
+        Status status = Status.fromThrowable(e);
+        if (status.getCode() != listenerFailure) {
+            listenerFailure = status.getCode();
+            report(status);
+        }
+        long end = System.nanoTime() + backoff.nextNanos(RETRY_MAX);
+        while (!closed && end - System.nanoTime() > 0) {
+            park(end - System.nanoTime());
         }
     }
 

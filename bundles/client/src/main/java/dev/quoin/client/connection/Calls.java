@@ -1,7 +1,5 @@
 package dev.quoin.client.connection;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -90,8 +88,7 @@ public final class Calls {
     }
 
     /** Returns the status of a call that an interceptor has prevented by throwing. */
-    public static Status refusedLocally(Throwable original) {
-        Throwable thrown = printable(original);
+    public static Status refusedLocally(Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
         return status.getCode() == Status.Code.UNKNOWN
                 ? Status.FAILED_PRECONDITION

@@ -1,5 +1,6 @@
 package dev.quoin.client.connection;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 
 /** A client's way to the cluster, which all of its views share. Thread-safe. */
 public final class Connection {
@@ -82,16 +82,12 @@ public final class Connection {
     public <Q, R> CompletableFuture<R> callOnLoop(
             Channel through, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        CompletableFuture<R> call;
-        try {
-            call = Calls.unary(through, method, request, options.withExecutor(transport.loop));
-        } catch (Throwable e) {
-            call = CompletableFuture.failedFuture(Calls.refusedLocally(e).asRuntimeException());
-        }
+        CompletableFuture<R> call = SafeCaller.call(
+                () -> Calls.unary(through, method, request, options.withExecutor(transport.loop)),
+                e -> CompletableFuture.failedFuture(Calls.refusedLocally(e).asRuntimeException()));
         // An interceptor or a given channel may use another executor.
         Calls.forward(call, result, transport.loop);
-        Future<?> started = call;
-        Calls.onDone(result, (response, failure) -> started.cancel(false));
+        Calls.onDone(result, (response, failure) -> call.cancel(false));
         return result;
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.client.connection;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -19,16 +20,11 @@ public final class SerialExecutor implements Executor {
 
     /** Runs a task, and gives whatever it throws to the thread's handler for uncaught exceptions. */
     public static void runReporting(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
+        SafeCaller.run(task::run, e -> {
             Thread thread = Thread.currentThread();
-            try {
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-            } catch (Throwable ignored) {
-                // The JVM too ignores what such a handler throws.
-            }
-        }
+            // The JVM too ignores what such a handler throws.
+            SafeCaller.run(() -> thread.getUncaughtExceptionHandler().uncaughtException(thread, e), ignored -> {});
+        });
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.quoin.client.connection;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -39,24 +38,24 @@ final class SuppliedTokens {
                     () -> fail(result, "the supplier did not return in time", null), pause + timeout.toNanos());
             Calls.onDone(result, (token, failure) -> limit.cancel(false));
         }
-        transport.runBlocking(() -> {
-            try {
-                TimeUnit.NANOSECONDS.sleep(pause);
-                askedNanos = System.nanoTime();
-                String token = supplier.get().strip();
-                if (token.matches("[ -~]+")) {
-                    result.complete(token);
-                } else {
-                    fail(result, "the supplier's token is empty or not printable ASCII", null);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                fail(result, "interrupted", e);
-            } catch (Throwable thrown) {
-                Throwable e = printable(thrown);
-                fail(result, String.valueOf(e.getMessage()), e);
+        transport.runBlocking(() ->
+                SafeCaller.run(() -> ask(pause, result), e -> fail(result, String.valueOf(e.getMessage()), e)));
+    }
+
+    private void ask(long pause, CompletableFuture<String> result) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(pause);
+            askedNanos = System.nanoTime();
+            String token = supplier.get().strip();
+            if (token.matches("[ -~]+")) {
+                result.complete(token);
+            } else {
+                fail(result, "the supplier's token is empty or not printable ASCII", null);
             }
-        });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            fail(result, "interrupted", e);
+        }
     }
 
     private static void fail(CompletableFuture<String> result, String reason, @Nullable Throwable cause) {

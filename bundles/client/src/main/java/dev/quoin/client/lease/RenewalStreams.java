@@ -2,6 +2,7 @@ package dev.quoin.client.lease;
 
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Endpoints;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
@@ -97,12 +98,10 @@ final class RenewalStreams {
     }
 
     private void send(Options options, List<Renewal> batch) {
-        try {
-            openStream(options, batch);
-        } catch (Throwable e) {
-            batch.forEach(renewal -> renewal.result()
-                    .completeExceptionally(Calls.refusedLocally(e).asRuntimeException()));
-        }
+        SafeCaller.run(() -> openStream(options, batch), e -> {
+            RuntimeException failure = Calls.refusedLocally(e).asRuntimeException();
+            batch.forEach(renewal -> renewal.result().completeExceptionally(failure));
+        });
     }
 
     private void openStream(Options options, List<Renewal> batch) {

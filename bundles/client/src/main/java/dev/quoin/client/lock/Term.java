@@ -2,6 +2,7 @@ package dev.quoin.client.lock;
 
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.reconcile.Failures;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,7 @@ final class Term {
             inGained = Thread.currentThread();
         }
         try {
-            callbacks.onGained().run(hold);
-        } catch (Throwable e) {
-            hold.lose(Failures.thrownBy("onGained", e));
+            SafeCaller.run(() -> callbacks.onGained().run(hold), e -> hold.lose(Failures.thrownBy("onGained", e)));
         } finally {
             synchronized (this) {
                 inGained = null;
@@ -72,10 +71,6 @@ final class Term {
     }
 
     private void callLost() {
-        try {
-            callbacks.onLost().run();
-        } catch (Throwable e) {
-            callbacks.failures().reportEach(Failures.thrownBy("onLost", e));
-        }
+        SafeCaller.run(callbacks.onLost()::run, e -> callbacks.failures().reportEach(Failures.thrownBy("onLost", e)));
     }
 }

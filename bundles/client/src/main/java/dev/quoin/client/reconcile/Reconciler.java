@@ -5,6 +5,7 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.connection.Tokens;
+import dev.quoin.gocompat.errors.SafeCaller;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -92,11 +93,7 @@ public abstract class Reconciler {
                 onFailure.accept(Status.fromThrowable(failure));
                 return;
             }
-            try {
-                onResponse.accept(response);
-            } catch (Throwable e) {
-                onFailure.accept(Status.fromThrowable(e));
-            }
+            SafeCaller.run(() -> onResponse.accept(response), e -> onFailure.accept(Status.fromThrowable(e)));
         });
     }
 

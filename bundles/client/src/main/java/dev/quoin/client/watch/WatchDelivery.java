@@ -1,9 +1,8 @@
 package dev.quoin.client.watch;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
-
 import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.keys.Namespace;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.Status;
@@ -95,10 +94,7 @@ public final class WatchDelivery implements Watcher.Sink {
             }
             charge(-bytesOf(response));
         }
-        try {
-            listener.accept(response);
-        } catch (Throwable e) {
-            fail(printable(e));
+        if (!SafeCaller.run(() -> listener.accept(response), this::fail)) {
             return;
         }
         if (response.getCreated() && !response.getCanceled() && response.getCompactRevision() == 0) {

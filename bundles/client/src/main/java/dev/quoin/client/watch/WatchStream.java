@@ -3,6 +3,7 @@ package dev.quoin.client.watch;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.SerialExecutor;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchCancelRequest;
 import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
@@ -106,11 +107,9 @@ final class WatchStream {
     }
 
     private void send(WatchRequest.Builder request) {
-        try {
-            (call == null ? open() : call).sendMessage(request.build());
-        } catch (Throwable e) {
-            streams.connection.transport.loop.execute(() -> end(Calls.refusedLocally(e)));
-        }
+        SafeCaller.run(
+                () -> (call == null ? open() : call).sendMessage(request.build()),
+                e -> streams.connection.transport.loop.execute(() -> end(Calls.refusedLocally(e))));
     }
 
     /** Opens the call before the stream is handed to the event loop. The action runs when the stream has ended. */
@@ -137,18 +136,16 @@ final class WatchStream {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(WatchResponse response) {
-                        loop.execute(() -> {
-                            try {
-                                if (!ended) {
-                                    opened.request(1);
-                                    route(response);
-                                }
-                            } catch (Throwable e) {
-                                end(Status.ABORTED
+                        loop.execute(() -> SafeCaller.run(
+                                () -> {
+                                    if (!ended) {
+                                        opened.request(1);
+                                        route(response);
+                                    }
+                                },
+                                e -> end(Status.ABORTED
                                         .withDescription("the client could not handle a response: " + e)
-                                        .withCause(e));
-                            }
-                        });
+                                        .withCause(e))));
                     }
 
                     @Override

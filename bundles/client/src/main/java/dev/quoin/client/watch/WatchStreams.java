@@ -5,6 +5,7 @@ import dev.quoin.client.connection.Connection;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.connection.Tokens;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -77,13 +78,11 @@ public final class WatchStreams {
             connection.transport.loop.execute(watcher::start);
             return;
         }
-        WatchStream stream = new WatchStream(this);
-        try {
-            stream.openOnCallersThread(callerStreams::release);
-        } catch (Throwable e) {
-            callerStreams.release();
-            throw e;
-        }
+        WatchStream stream = SafeCaller.closeOnFailure(callerStreams::release, () -> {
+            WatchStream opened = new WatchStream(this);
+            opened.openOnCallersThread(callerStreams::release);
+            return opened;
+        });
         connection.transport.loop.execute(() -> {
             if (stream.hasEnded()) {
                 watcher.start();

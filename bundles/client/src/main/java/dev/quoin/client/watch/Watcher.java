@@ -2,6 +2,7 @@ package dev.quoin.client.watch;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.keys.Namespace;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
@@ -180,16 +181,14 @@ public final class Watcher {
 
     private void deliver(WatchResponse response) {
         boolean hasCallersId = response.getWatchId() == NO_ID || response.getWatchId() == request.getWatchId();
-        try {
-            sink.accept(namespace.remove(
-                    hasCallersId
-                            ? response
-                            : response.toBuilder()
-                                    .setWatchId(request.getWatchId())
-                                    .build()));
-        } catch (Throwable e) {
-            // The position has passed these events, so continuing, as after an OutOfMemoryError, would leave a gap.
-            fail(Status.fromThrowable(e));
-        }
+        // The position has passed these events, so continuing, as after an OutOfMemoryError, would leave a gap.
+        SafeCaller.run(
+                () -> sink.accept(namespace.remove(
+                        hasCallersId
+                                ? response
+                                : response.toBuilder()
+                                        .setWatchId(request.getWatchId())
+                                        .build())),
+                e -> fail(Status.fromThrowable(e)));
     }
 }

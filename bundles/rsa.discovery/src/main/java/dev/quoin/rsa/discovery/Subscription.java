@@ -1,6 +1,7 @@
 package dev.quoin.rsa.discovery;
 
 import dev.quoin.client.Keys;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -147,12 +148,10 @@ final class Subscription {
     }
 
     private void send(int type, EndpointDescription endpoint, String filter) {
-        try {
-            if (!closed) {
-                listener.endpointChanged(new EndpointEvent(type, endpoint), filter);
-            }
-        } catch (Throwable e) {
-            LOG.warn("a listener failed on the endpoint {}", Keys.quoted(Keys.of(endpoint.getId())), e);
+        if (!closed) {
+            SafeCaller.run(
+                    () -> listener.endpointChanged(new EndpointEvent(type, endpoint), filter),
+                    e -> LOG.warn("a listener failed on the endpoint {}", Keys.quoted(Keys.of(endpoint.getId())), e));
         }
     }
 }
