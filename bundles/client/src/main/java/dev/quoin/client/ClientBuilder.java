@@ -160,7 +160,7 @@ public final class ClientBuilder {
      * Configures the HTTP/2 pings that detect an unresponsive endpoint.
      *
      * @param time the idle time before a ping, which is 10 seconds by default; gRPC raises shorter times to that. Zero
-     *     disables pings, and also the probes that a client with several endpoints sends.
+     *     disables pings, and also the probes that find a stalled member.
      * @param timeout how long to wait for the answer to a ping, which is 10 seconds by default
      * @param withoutCalls whether to ping even while no call is in progress, which is false by default
      */

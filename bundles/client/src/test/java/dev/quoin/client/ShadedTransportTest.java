@@ -85,7 +85,8 @@ final class ShadedTransportTest {
                 null,
                 Client.builder().settings.proxyVariables,
                 new ChannelSettings.KeepAlive(Duration.ZERO, Duration.ZERO, false),
-                Integer.MAX_VALUE));
+                Integer.MAX_VALUE,
+                0));
     }
 
     @AfterEach

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param port the TCP port, or {@link #UNIX}
  * @param tls null for a plaintext connection
  * @param proxyVariables the variables among which {@code HTTPS_PROXY} and {@code NO_PROXY} are looked up
+ * @param firstAddress which of the name's addresses is tried first, modulo their number
  */
 public record ChannelSettings(
         String host,
@@ -19,7 +20,8 @@ public record ChannelSettings(
         @Nullable Tls tls,
         Map<String, String> proxyVariables,
         KeepAlive keepAlive,
-        int maxReceiveBytes) {
+        int maxReceiveBytes,
+        int firstAddress) {
     /** The port of a Unix socket. */
     public static final int UNIX = -1;
 

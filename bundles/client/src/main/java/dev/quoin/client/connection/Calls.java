@@ -25,6 +25,9 @@ public final class Calls {
     /** The call may be sent again. A bidirectional stream ends with {@code UNAVAILABLE} instead, and its owner opens another. */
     public static final CallOptions.Key<Boolean> IDEMPOTENT = CallOptions.Key.createWithDefault("idempotent", false);
 
+    /** The caller finds out by itself whether this write was applied, so on a stalled member it ends with {@code UNAVAILABLE}. */
+    public static final CallOptions.Key<Boolean> RECONCILED = CallOptions.Key.createWithDefault("reconciled", false);
+
     /** How many copies of the request were sent before this one. Each goes to the next endpoint. */
     public static final CallOptions.Key<Integer> EARLIER_COPIES =
             CallOptions.Key.createWithDefault("earlier-copies", 0);
@@ -52,6 +55,11 @@ public final class Calls {
 
     public static <Q, R> CompletableFuture<R> unary(
             Channel channel, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
+        return unary(channel, method, request, options, new Metadata());
+    }
+
+    static <Q, R> CompletableFuture<R> unary(
+            Channel channel, MethodDescriptor<Q, R> method, Q request, CallOptions options, Metadata headers) {
         ClientCall<Q, R> call = detached(channel, method, options);
         Promise<R> result = new Promise<>(() -> call.cancel("cancelled by the caller", null));
         call.start(
@@ -73,7 +81,7 @@ public final class Calls {
                         }
                     }
                 },
-                new Metadata());
+                headers);
         call.request(2);
         call.sendMessage(request);
         call.halfClose();

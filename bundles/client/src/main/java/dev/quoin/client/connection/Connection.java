@@ -57,13 +57,17 @@ public final class Connection {
     }
 
     public Connection forEndpoint(String endpoint) {
-        Channel known = endpoints.channel(endpoint);
-        return known == null
-                ? dial(settings, List.of(endpoint))
-                : new Connection(settings, transport, Map.of(endpoint, known), false);
+        synchronized (endpoints) {
+            Channel known = endpoints.channel(endpoint);
+            if (known != null) {
+                transport.share(known);
+                return new Connection(settings, transport, Map.of(endpoint, known), false);
+            }
+        }
+        return dial(settings, List.of(endpoint));
     }
 
-    public synchronized void setEndpoints(List<String> urls) {
+    public void setEndpoints(List<String> urls) {
         if (!ownsTransport) {
             throw new IllegalStateException("the client of a single endpoint cannot be given others");
         }
@@ -71,11 +75,13 @@ public final class Connection {
             throw new IllegalArgumentException("etcdclient: no available endpoints");
         }
         Map<String, Channel> named = new LinkedHashMap<>();
-        parse(settings, urls).forEach((url, address) -> {
-            Channel known = endpoints.channel(url);
-            named.put(url, known == null ? transport.dial(address) : known);
-        });
-        endpoints.replace(named).forEach(transport::hangUp);
+        synchronized (endpoints) {
+            parse(settings, urls).forEach((url, address) -> {
+                Channel known = endpoints.channel(url);
+                named.put(url, known == null ? transport.dial(address) : known);
+            });
+            endpoints.replace(named).forEach(transport::hangUp);
+        }
     }
 
     /** Makes one of the client's own calls. It never throws, and its future completes on the event loop. */
@@ -101,10 +107,12 @@ public final class Connection {
     }
 
     public void close() {
-        endpoints.close();
+        List<Channel> used = endpoints.close();
         closeActions.forEach(Runnable::run);
         if (ownsTransport) {
             transport.close();
+        } else {
+            used.forEach(transport::hangUp);
         }
     }
 }

@@ -6,11 +6,13 @@ import dev.quoin.client.transport.Connector;
 import dev.quoin.client.transport.netty.NettyConnector;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens and closes the channels of one client. An application's class path has the shaded transport, which is independent of the
@@ -19,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 final class Dialer {
     private final Settings settings;
     private final Connector<ManagedChannel> connector;
-    private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
+    private final Map<ManagedChannel, Dialed> channels = new ConcurrentHashMap<>();
+
+    /** The channels to one address share the count of dials. A channel's users are the clients that have it as an endpoint. */
+    private record Dialed(EndpointAddress address, AtomicInteger dials, AtomicInteger users) {}
 
     Dialer(Settings settings, ThreadFactory threads, Executor blocking, Executor callbacks) {
         this.settings = settings;
@@ -30,6 +35,20 @@ final class Dialer {
     }
 
     ManagedChannel dial(EndpointAddress address) {
+        return dial(address, new AtomicInteger());
+    }
+
+    boolean hasDialed(Channel channel) {
+        return channels.containsKey(channel);
+    }
+
+    @Nullable
+    ManagedChannel dialAgain(Channel channel) {
+        Dialed earlier = channels.get(channel);
+        return earlier == null ? null : dial(earlier.address(), earlier.dials());
+    }
+
+    private ManagedChannel dial(EndpointAddress address, AtomicInteger dials) {
         ManagedChannel channel = connector.open(new ChannelSettings(
                 address.host(),
                 address.port(),
@@ -37,20 +56,31 @@ final class Dialer {
                 settings.proxyVariables,
                 new ChannelSettings.KeepAlive(
                         settings.keepAliveTime, settings.keepAliveTimeout, settings.keepAliveWithoutCalls),
-                settings.maxReceiveBytes));
-        channels.add(channel);
+                settings.maxReceiveBytes,
+                dials.getAndIncrement()));
+        channels.put(channel, new Dialed(address, dials, new AtomicInteger(1)));
         return channel;
     }
 
+    void share(Channel channel) {
+        Dialed dialed = channels.get(channel);
+        if (dialed != null) {
+            dialed.users().incrementAndGet();
+        }
+    }
+
     void hangUp(Channel channel) {
-        channels.removeIf(ManagedChannel::isTerminated);
-        channels.stream().filter(channel::equals).forEach(ManagedChannel::shutdown);
+        channels.keySet().removeIf(ManagedChannel::isTerminated);
+        Dialed dialed = channels.get(channel);
+        if (dialed != null && dialed.users().decrementAndGet() == 0) {
+            ((ManagedChannel) channel).shutdown();
+        }
     }
 
     void close(int secondsMax) throws InterruptedException {
-        channels.forEach(ManagedChannel::shutdownNow);
+        channels.keySet().forEach(ManagedChannel::shutdownNow);
         try {
-            for (ManagedChannel channel : channels) {
+            for (ManagedChannel channel : channels.keySet()) {
                 channel.awaitTermination(connector.inEventLoop() ? 0 : secondsMax, TimeUnit.SECONDS);
             }
         } finally {

@@ -1,8 +1,5 @@
 package dev.quoin.client.connection;
 
-import com.google.protobuf.ByteString;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
-import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse;
@@ -15,6 +12,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** One member's channel, the attempts that are open on it, and the outcome of its probes. Times are {@link System#nanoTime}. */
 final class Endpoint {
@@ -26,17 +24,27 @@ final class Endpoint {
 
         boolean isAnswered();
 
-        /** When the last part of a response arrived; until then, when the attempt started. */
+        /** When the last large part of a response arrived; until then, when the attempt started. */
         long lastReceived();
 
         /** Ends the attempt if its call can go on at another endpoint. */
         void abandon();
+
+        /** Returns a read that this attempt's caller is permitted, if one is known. */
+        default @Nullable ProbeRead permittedRead() {
+            return null;
+        }
+
+        /** Whether it is a stream that waits for further responses, so that its silence tells nothing. */
+        default boolean isLasting() {
+            return false;
+        }
     }
 
     enum Probe {
         /** gRPC's health check, which shows that the process runs. */
         HEALTH,
-        /** The linearizable read of {@code etcdctl endpoint health}, which also needs a leader and the store. */
+        /** A linearizable read, which also needs a leader and the store. */
         READ
     }
 
@@ -58,6 +66,12 @@ final class Endpoint {
 
     volatile boolean unconfirmed;
     volatile boolean probeFailed;
+
+    /** Whether a call has failed here since the last read was sent. Calls that fail at once are never overdue. */
+    volatile boolean callFailed;
+
+    /** For how many ticks in a row it has had no connection. Only the monitor uses it. */
+    int ticksUnconnected;
 
     private int ticksConnecting;
     private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(true);
@@ -100,15 +114,16 @@ final class Endpoint {
             }
             probe = result;
             lastProbe = System.nanoTime();
+            if (kind == Probe.READ) {
+                callFailed = false;
+            }
             if (!unconfirmed) {
                 unconfirmedSince = lastProbe;
                 unconfirmed = true;
             }
         }
-        CompletableFuture<Boolean> call = send(kind);
-        probeCall = call;
-        Calls.onDone(call, (serving, failure) -> {
-            // A probe has no token, and a refusal for that is an answer too.
+        Calls.onDone(send(kind), (serving, failure) -> {
+            // A refusal for the lack of a token is an answer too.
             boolean passed = failure == null ? serving : !RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
             if (passed) {
                 lastResponse = System.nanoTime();
@@ -128,15 +143,30 @@ final class Endpoint {
         // The application's executor may be busy, which says nothing about the member.
         CallOptions options = Calls.withTimeout(PROBE_TIMEOUT).withExecutor(Runnable::run);
         if (kind == Probe.HEALTH) {
-            return Calls.map(
+            return track(Calls.map(
                     Calls.unary(channel, HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance(), options),
-                    response -> response.getStatus() != HealthCheckResponse.ServingStatus.NOT_SERVING);
+                    response -> response.getStatus() != HealthCheckResponse.ServingStatus.NOT_SERVING));
         }
-        RangeRequest read = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("health"))
-                .setCountOnly(true)
-                .build();
-        return Calls.map(Calls.unary(channel, KVGrpc.getRangeMethod(), read, options), response -> true);
+        for (OpenAttempt attempt : attempts) {
+            ProbeRead permitted = attempt.permittedRead();
+            if (permitted != null) {
+                // A stalled member can refuse an expired token, or a user who is at a rate limit.
+                return track(permitted.send(channel, options))
+                        .exceptionallyCompose(failure -> RetryPolicy.isOutcomeUnknown(Status.fromThrowable(failure))
+                                ? CompletableFuture.failedFuture(failure)
+                                : track(ProbeRead.anonymous().send(channel, options)));
+            }
+        }
+        return track(ProbeRead.anonymous().send(channel, options));
+    }
+
+    private CompletableFuture<Boolean> track(CompletableFuture<Boolean> call) {
+        probeCall = call;
+        return call;
+    }
+
+    synchronized boolean awaitsProbe() {
+        return !probe.isDone();
     }
 
     void forgetProbes() {

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class Endpoints {
                 List.copyOf(named.keySet()),
                 named.values().stream().map(Endpoint::new).toList());
         this.transport = transport;
-        monitor = new Monitor(() -> table.endpoints(), transport, settings);
+        monitor = new Monitor(() -> table.endpoints(), this::swap, transport, settings);
     }
 
     public List<String> names() {
@@ -43,7 +44,7 @@ public final class Endpoints {
     }
 
     /** Returns the channels that are no longer used. */
-    List<Channel> replace(Map<String, Channel> named) {
+    synchronized List<Channel> replace(Map<String, Channel> named) {
         Endpoint preferred = current();
         Map<Channel, Endpoint> dropped = new HashMap<>();
         table.endpoints().forEach(endpoint -> dropped.put(endpoint.channel, endpoint));
@@ -59,6 +60,20 @@ public final class Endpoints {
         waiters.forEach(Waiter::wake);
         monitor.start();
         return List.copyOf(dropped.keySet());
+    }
+
+    /** Puts a new connection in the place of one to the same address, unless that has left the table. */
+    private boolean swap(Endpoint stalled, Endpoint fresh) {
+        synchronized (this) {
+            List<Endpoint> next = new ArrayList<>(table.endpoints());
+            if (closed || !Collections.replaceAll(next, stalled, fresh)) {
+                return false;
+            }
+            table = new Table(table.names(), List.copyOf(next));
+        }
+        observed.remove(stalled);
+        waiters.forEach(Waiter::wake);
+        return true;
     }
 
     @Nullable
@@ -190,10 +205,16 @@ public final class Endpoints {
         return closed;
     }
 
-    void close() {
-        closed = true;
+    /** Returns the channels that were in use until this call. */
+    List<Channel> close() {
+        List<Endpoint> used;
+        synchronized (this) {
+            used = closed ? List.of() : table.endpoints();
+            closed = true;
+        }
         monitor.close();
         waiters.forEach(Waiter::wake);
+        return used.stream().map(endpoint -> endpoint.channel).toList();
     }
 
     /** A call that waits. */

@@ -55,6 +55,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private @Nullable Listener<R> listener;
     private volatile @Nullable ClientCall<Q, R> delegate;
     private volatile @Nullable Status localStatus;
+    private volatile @Nullable Q firstMessage;
     private Endpoints.@Nullable Waiter waiter;
     private long waitingSince;
     private long requested;
@@ -165,8 +166,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             context.detach(previous);
         }
         Attempt attempt = new Attempt(endpoint, token, call, tracer);
-        if (channel.endpoints.monitor.isProbing()
-                && (repeatable || method.getType().clientSendsOneMessage())) {
+        if (channel.endpoints.monitor.isProbing()) {
             endpoint.attempts.add(attempt);
         }
         channel.endpoints.monitor.start();
@@ -201,6 +201,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                 end(Status.RESOURCE_EXHAUSTED.withDescription("trying to send message larger than max ("
                         + sized.getSerializedSize() + " vs. " + channel.maxSendBytes + ")"));
             }
+            firstMessage = firstMessage == null ? message : firstMessage;
             if (!ended && (delegate == null || method.getType().clientSendsOneMessage())) {
                 messages.add(message);
             }
@@ -291,7 +292,17 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public boolean isAnswered() {
-            return phase.get() != Phase.WAITING;
+            return phase.get() != Phase.WAITING || firstMessage == null;
+        }
+
+        @Override
+        public boolean isLasting() {
+            return firstMessage != null && RetryPolicy.isReopened(method);
+        }
+
+        @Override
+        public @Nullable ProbeRead permittedRead() {
+            return ProbeRead.of(firstMessage, headers, channel.tokens.latestFor(token.join()));
         }
 
         @Override
@@ -301,11 +312,11 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void abandon() {
-            boolean reopened = !method.getType().clientSendsOneMessage();
+            boolean reopened = RetryPolicy.isReopened(method);
             // After the headers a large response may be on its way, with the probe's behind it.
             boolean resent = responseHeaders == null
-                    && abandoned.get() < channel.endpoints.names().size();
-            if (repeatable
+                    && abandoned.get() <= channel.endpoints.names().size();
+            if ((repeatable || options.getOption(Calls.RECONCILED))
                     && (reopened || resent)
                     && (phase.compareAndSet(Phase.WAITING, Phase.ABANDONED)
                             || (reopened && phase.compareAndSet(Phase.ANSWERED, Phase.ABANDONED)))) {
@@ -345,6 +356,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             Status remote = moved ? ABANDONED : RetryPolicy.normalize(received);
             Status status = localStatus == null ? remote : localStatus;
             if (RetryPolicy.blamesEndpoint(status)) {
+                endpoint.callFailed = true;
                 channel.endpoints.failed(endpoint);
             }
             boolean renewed = Tokens.isRejection(status.getDescription()) && channel.tokens.invalidate(token);
@@ -353,13 +365,6 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             } else {
                 serial.execute(() -> retryOrClose(status, trailers, renewed, moved));
             }
-        }
-
-        /** A caller known by its certificate has no token to renew. The request was not applied. */
-        private boolean lostRaceWithAuthChange(Status status) {
-            return token.join().isEmpty()
-                    && !headers.containsKey(Tokens.HEADER)
-                    && String.valueOf(status.getDescription()).contains("revision of auth store is old");
         }
 
         /** gRPC only knows that the attempt began too late, and not that the call had waited for a connection. */
@@ -372,12 +377,12 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         private void retryOrClose(Status status, Metadata trailers, boolean renewed, boolean moved) {
             delegate = null;
             int endpoints = channel.endpoints.names().size();
-            if (!ended && moved) {
+            if (!ended && moved && repeatable) {
                 abandoned.incrementAndGet();
                 authenticate();
             } else if (!ended && renewed && renewals++ < TOKEN_RENEWALS_MAX) {
                 authenticate();
-            } else if (!ended && lostRaceWithAuthChange(status) && attempts < AUTH_RACES_MAX) {
+            } else if (!ended && Tokens.lostRace(status, token.join(), headers) && attempts < AUTH_RACES_MAX) {
                 authenticate();
             } else if (!ended
                     && RetryPolicy.mayRetry(repeatable, status, tracer.sent || !tracer.attached, endpoints)

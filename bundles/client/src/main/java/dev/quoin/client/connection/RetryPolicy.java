@@ -27,7 +27,15 @@ public final class RetryPolicy {
             "Leader",
             "Observe");
 
+    /** Streams whose owner opens them again after {@code UNAVAILABLE}, as after any lost connection. */
+    private static final Set<String> REOPENED =
+            Set.of("etcdserverpb.Watch/Watch", "etcdserverpb.Lease/LeaseKeepAlive", "v3electionpb.Election/Observe");
+
     private RetryPolicy() {}
+
+    static boolean isReopened(MethodDescriptor<?, ?> method) {
+        return REOPENED.contains(method.getFullMethodName());
+    }
 
     /** A lost connection is {@code UNAVAILABLE}, as in Go. gRPC for Java says {@code UNKNOWN} where a write notices it first. */
     static Status normalize(Status status) {
@@ -52,7 +60,9 @@ public final class RetryPolicy {
     }
 
     static boolean isRepeatable(MethodDescriptor<?, ?> method, CallOptions options) {
-        return options.getOption(Calls.IDEMPOTENT) || REPEATABLE.contains(String.valueOf(method.getBareMethodName()));
+        return options.getOption(Calls.IDEMPOTENT)
+                || isReopened(method)
+                || REPEATABLE.contains(String.valueOf(method.getBareMethodName()));
     }
 
     /** Whether a watch or keep-alive stream that ended with this status should be opened again. */

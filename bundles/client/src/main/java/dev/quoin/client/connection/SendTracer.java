@@ -5,10 +5,13 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
 /**
- * Records whether an attempt reached a connection, and when a part of a response last arrived. A channel that ignores tracers
+ * Records whether an attempt reached a connection, and when a large part of a response last arrived. A channel that ignores tracers
  * counts as having sent it.
  */
 final class SendTracer extends ClientStreamTracer.Factory {
+    /** A stalled member still sends small responses, such as the one to a watcher's creation. No probe waits behind those. */
+    static final int LARGE_PART_BYTES = 256;
+
     volatile boolean attached;
     volatile boolean sent;
     volatile long lastReceived = System.nanoTime();
@@ -29,8 +32,11 @@ final class SendTracer extends ClientStreamTracer.Factory {
 
             @Override
             public void inboundWireSize(long bytes) {
-                lastReceived = System.nanoTime();
-                endpoint.lastResponse = lastReceived;
+                long now = System.nanoTime();
+                endpoint.lastResponse = now;
+                if (bytes >= LARGE_PART_BYTES) {
+                    lastReceived = now;
+                }
             }
         };
     }

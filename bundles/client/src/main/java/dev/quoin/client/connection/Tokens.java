@@ -8,6 +8,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,20 @@ public final class Tokens {
             supplied.fetch(fresh);
         }
         return fresh;
+    }
+
+    /** A caller known by its certificate has no token to renew when it loses a race with a change of permissions. Nothing was applied. */
+    static boolean lostRace(Status status, String token, Metadata headers) {
+        return token.isEmpty()
+                && !headers.containsKey(HEADER)
+                && String.valueOf(status.getDescription()).contains("revision of auth store is old");
+    }
+
+    /** Returns the successor of a token that a call has used, if there is one yet. It does not ask for a new one. */
+    synchronized String latestFor(String earlier) {
+        return earlier.isEmpty() || token == null || !token.isDone() || token.isCompletedExceptionally()
+                ? earlier
+                : token.join();
     }
 
     private void authenticate(CompletableFuture<String> result) {

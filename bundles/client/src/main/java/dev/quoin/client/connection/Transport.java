@@ -72,7 +72,24 @@ public final class Transport implements AutoCloseable {
         return dialer.dial(address);
     }
 
-    /** Closes a channel once its calls have ended, if it was dialled here. */
+    boolean hasDialed(Channel channel) {
+        Dialer used = dialer;
+        return used != null && used.hasDialed(channel);
+    }
+
+    /** Opens another channel to the same address. It returns null for a channel of the application, and after {@link #close}. */
+    synchronized @Nullable Channel dialAgain(Channel channel) {
+        return dialer == null || timer.isShutdown() ? null : dialer.dialAgain(channel);
+    }
+
+    /** Adds a user of a channel, who must hang up too. */
+    synchronized void share(Channel channel) {
+        if (dialer != null) {
+            dialer.share(channel);
+        }
+    }
+
+    /** Closes a channel that was dialled here, once its last user has hung up and its calls have ended. */
     synchronized void hangUp(Channel channel) {
         if (dialer != null) {
             dialer.hangUp(channel);
@@ -155,7 +172,9 @@ public final class Transport implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdown();
+        synchronized (this) {
+            timer.shutdown();
+        }
         try {
             if (dialer != null) {
                 dialer.close(CLOSE_SECONDS_MAX);

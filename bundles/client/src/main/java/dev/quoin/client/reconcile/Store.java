@@ -91,6 +91,11 @@ public final class Store {
         return call(method, request, options().withOption(Calls.IDEMPOTENT, true));
     }
 
+    /** Makes a write that is never sent twice, and whose caller copes with an unknown outcome. */
+    public <Q, R> CompletableFuture<R> callReconciled(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, options().withOption(Calls.RECONCILED, true));
+    }
+
     /** The client's own calls have a deadline even if the application's have none. */
     public CallOptions options() {
         Duration timeout = connection.settings.requestTimeout;

@@ -30,7 +30,7 @@ final class MonitorTest {
         Settings settings = new Settings(() -> null);
         settings.monitorTick = Duration.ofNanos(TICK);
         transport = new Transport(settings);
-        monitor = new Monitor(() -> List.of(used, spare), transport, settings);
+        monitor = new Monitor(() -> List.of(used, spare), (stalled, fresh) -> false, transport, settings);
         tracer.lastReceived = ticksAgo(10);
         used.attempts.add(new Endpoint.OpenAttempt() {
             @Override
@@ -84,9 +84,16 @@ final class MonitorTest {
     void aCallStaysWhileALargeResponseArrives() {
         used.lastResponse = ticksAgo(10);
         tracer.newClientStreamTracer(ClientStreamTracer.StreamInfo.newBuilder().build(), new Metadata())
-                .inboundWireSize(1);
+                .inboundWireSize(SendTracer.LARGE_PART_BYTES);
         assertThat(abandons(5, 1)).isFalse();
         assertThat(used.lastResponse).isEqualTo(tracer.lastReceived);
+    }
+
+    @Test
+    void smallResponsesKeepNoStreamOnAStalledMember() {
+        tracer.newClientStreamTracer(ClientStreamTracer.StreamInfo.newBuilder().build(), new Metadata())
+                .inboundWireSize(40);
+        assertThat(abandons(5, 1)).isTrue();
     }
 
     @Test

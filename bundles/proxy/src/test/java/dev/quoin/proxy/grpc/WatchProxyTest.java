@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.StallRelay;
+import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
@@ -21,12 +23,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +102,31 @@ final class WatchProxyTest {
             awaitWatchesAtTheMember(1);
         }
         awaitWatchesAtTheMember(0);
+    }
+
+    @Test
+    @Tag("long")
+    void watchesLeaveAMemberThatAppliesNothing() throws Exception {
+        AtomicInteger connections = new AtomicInteger();
+        var options = new Services.Options("", false, "", new Registration.Options("", "", 0), 1 << 20, false, false);
+        try (StallRelay member = new StallRelay(etcd.clientPort());
+                TcpRelay balancer =
+                        new TcpRelay(() -> connections.getAndIncrement() == 0 ? member.port() : etcd.clientPort());
+                RunningProxy balanced = new RunningProxy(etcd, options, cluster -> {
+                    cluster.setEndpoints(List.of(balancer.url()));
+                    return cluster;
+                });
+                Client withoutProbes = balanced.builder()
+                        .keepAlive(Duration.ZERO, Duration.ZERO, false)
+                        .build();
+                RawWatch stream = new RawWatch(withoutProbes)) {
+            stream.create(of("stalled"));
+            long before = put("stalled", "1");
+            assertThat(stream.revisions(1)).containsExactly(before);
+            member.stall();
+            long during = put("stalled", "2");
+            assertThat(stream.revisions(1)).containsExactly(during);
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.IntSupplier;
 
 /** Stands on loopback in front of a server, and makes it look distant, dead or hung. */
 public final class TcpRelay implements AutoCloseable {
@@ -20,11 +21,16 @@ public final class TcpRelay implements AutoCloseable {
     private volatile boolean cut;
 
     public TcpRelay(int target) throws IOException {
+        this(() -> target);
+    }
+
+    /** Creates a load balancer, which asks for the port of each new connection. */
+    public TcpRelay(IntSupplier targets) throws IOException {
         var unused = threads.submit(() -> {
             while (true) {
                 Socket front = listener.accept();
                 try {
-                    Socket back = new Socket(InetAddress.getLoopbackAddress(), target);
+                    Socket back = new Socket(InetAddress.getLoopbackAddress(), targets.getAsInt());
                     sockets.addAll(List.of(front, back));
                     copy(front, back, toServer);
                     copy(back, front, toClient);

@@ -8,10 +8,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up one host. gRPC's own resolver refuses names that {@link URI} does not know, such as {@code shop_etcd_1}. */
@@ -19,23 +20,25 @@ final class HostResolver extends NameResolver {
     private final String host;
     private final int port;
     private final String authority;
+    private final int first;
     private final Executor blocking;
     private final AtomicBoolean resolving = new AtomicBoolean();
     private volatile @Nullable Listener2 listener;
 
-    private HostResolver(String host, int port, String authority, Executor blocking) {
+    private HostResolver(String host, int port, String authority, int first, Executor blocking) {
         this.host = host;
         this.port = port;
         this.authority = authority;
+        this.first = first;
         this.blocking = blocking;
     }
 
     /** {@code authority} names the server, which differs from the host where that is a proxy. */
-    static NameResolver.Factory of(String host, int port, String authority, Executor blocking) {
+    static NameResolver.Factory of(String host, int port, String authority, int first, Executor blocking) {
         return new NameResolver.Factory() {
             @Override
             public NameResolver newNameResolver(URI target, Args args) {
-                return new HostResolver(host, port, authority, blocking);
+                return new HostResolver(host, port, authority, first, blocking);
             }
 
             @Override
@@ -74,7 +77,9 @@ final class HostResolver extends NameResolver {
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {
         try {
-            return StatusOr.fromValue(Stream.of(InetAddress.getAllByName(host))
+            List<InetAddress> addresses = Arrays.asList(InetAddress.getAllByName(host));
+            Collections.rotate(addresses, -first);
+            return StatusOr.fromValue(addresses.stream()
                     .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                     .toList());
         } catch (UnknownHostException e) {

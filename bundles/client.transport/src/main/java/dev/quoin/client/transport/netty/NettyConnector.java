@@ -85,8 +85,18 @@ public final class NettyConnector implements Connector<ManagedChannel> {
         return NettyChannelBuilder.forTarget("etcd:///member")
                 .nameResolverFactory(
                         proxy == null
-                                ? HostResolver.of(settings.host(), settings.port(), target.authority(), blocking)
-                                : HostResolver.of(proxy.host(), proxy.port(), target.authority(), blocking))
+                                ? HostResolver.of(
+                                        settings.host(),
+                                        settings.port(),
+                                        target.authority(),
+                                        settings.firstAddress(),
+                                        blocking)
+                                : HostResolver.of(
+                                        proxy.host(),
+                                        proxy.port(),
+                                        target.authority(),
+                                        settings.firstAddress(),
+                                        blocking))
                 .channelFactory(() -> socket(proxy, target), InetSocketAddress.class);
     }
 
