@@ -53,10 +53,10 @@ public final class Election {
     }
 
     /**
-     * Reports the current leader and each change, with an empty value whenever there is no leader. After its first report it
-     * continues through outages, compactions and restores.
+     * Reports the current leader and each change, with an empty value whenever there is no leader. It waits for a cluster that is
+     * away, and continues through outages, compactions and restores.
      *
-     * @return a future that fails if the first read fails, the server refuses, or the listener throws; cancel it to stop
+     * @return a future that fails if the server refuses or the listener throws; cancel it to stop
      * @since 1.2
      */
     public CompletableFuture<Void> observeLeader(Consumer<Optional<KeyValue>> listener) {

@@ -144,6 +144,15 @@ final class ElectionTest {
         assertThat(failure(observing)).isEqualTo(Status.Code.PERMISSION_DENIED);
     }
 
+    @Test
+    void anObserverThatBeginsDuringAnOutageWaitsForItsEnd() throws Exception {
+        CompletableFuture<Void> observing = election.observe(leaders::add);
+        member.next(KVGrpc.getRangeMethod()).end(Status.UNAVAILABLE);
+        list(FIRST);
+        Await.until("the leader", () -> leaders.contains(FIRST));
+        assertThat(observing).isNotDone();
+    }
+
     private CompletableFuture<Ownership> campaign() throws InterruptedException {
         CompletableFuture<Lease> lease = client.lease(Duration.ofHours(1));
         member.next(LeaseGrpc.getLeaseGrantMethod())

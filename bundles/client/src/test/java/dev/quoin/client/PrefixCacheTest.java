@@ -3,14 +3,23 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -178,5 +187,33 @@ final class PrefixCacheTest extends EtcdFixture {
         assertThat(ScriptedMember.failure(cache.reached(put("c/a", "x".repeat(100)))))
                 .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(cache.entries()).isEqualTo(before);
+    }
+
+    @Test
+    void reachesNoRevisionWhoseDeletionOrUpdateIsStillOnItsWay() throws Exception {
+        put("c/a", "");
+        put("c/b", "");
+        for (boolean deletes : List.of(true, false)) {
+            Semaphore comparisons = new Semaphore(0);
+            // The watch takes the relay, and the reads pass it by.
+            Client view = direct.intercept(new ClientInterceptor() {
+                @Override
+                public <Q, R> ClientCall<Q, R> interceptCall(
+                        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                    comparisons.release(method.equals(KVGrpc.getTxnMethod()) ? 1 : 0);
+                    return (method.equals(WatchGrpc.getWatchMethod()) ? client.channel() : next)
+                            .newCall(method, options);
+                }
+            });
+            PrefixCache cache = loaded(view.cache("c/"));
+            relay.hang();
+            CompletableFuture<Long> reached = cache.reached(
+                    deletes ? direct.delete("c/a").join().getHeader().getRevision() : put("c/b", "new"));
+            Await.until("a second comparison", () -> comparisons.availablePermits() > 1 || reached.isDone());
+            assertThat(reached).isNotDone();
+            relay.restore();
+            reached.join();
+            assertThat(cache.entries()).isEqualTo(stored("c/"));
+        }
     }
 }

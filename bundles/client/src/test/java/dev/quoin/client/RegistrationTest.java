@@ -3,10 +3,13 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
-import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.itests.support.CallRelay;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class RegistrationTest extends EtcdFixture {
@@ -78,7 +81,7 @@ final class RegistrationTest extends EtcdFixture {
     @Test
     void aGroupUndoesItsLatePutAndIsNotHeldUpByARefusedKey() throws Exception {
         put("g/foreign", "");
-        RegistrationGroup group = holdingFirst(PutRequest.class::isInstance)
+        RegistrationGroup group = holdingFirst(TxnRequest.class::isInstance)
                 .registrationGroup("g/")
                 .ttl(LONG)
                 .onFailure(failures::add)
@@ -96,5 +99,81 @@ final class RegistrationTest extends EtcdFixture {
         assertThat(stored("g/"))
                 .extracting(entry -> entry.getKey().toStringUtf8())
                 .containsExactly("g/foreign", "g/kept");
+    }
+
+    @Test
+    void takesNothingFromASuccessorThatCameWhileItsWriteWasOnItsWay() throws Exception {
+        AtomicBoolean away = new AtomicBoolean();
+        Registration first = register(
+                client.intercept(
+                        new CallRelay(call -> away.get() && call.message() instanceof TxnRequest && held.add(call))),
+                "first");
+        away.set(true);
+        revoke(awaitValue("first").getLease());
+        held.take().pass();
+        var withANewLease = held.take();
+        Registration second = register(direct, "second");
+        away.set(false);
+        withANewLease.pass();
+        awaitDisplacement();
+        assertThat(first.isRegistered()).isFalse();
+        assertThat(awaitValue("second").getVersion()).isOne();
+        second.close();
+        awaitValue("first");
+    }
+
+    @Test
+    void takesNothingFromASuccessorAfterTheAnswerToItsFirstWriteWasLost() throws Exception {
+        holdingFirst(TxnRequest.class::isInstance)
+                .registration("r", "first")
+                .ttl(LONG)
+                .onFailure(failures::add)
+                .start();
+        var write = held.take();
+        write.send().join();
+        direct.registration("r", "second").ttl(LONG).start().registered().join();
+        write.fail(Status.UNAVAILABLE);
+        awaitDisplacement();
+        assertThat(awaitValue("second").getVersion()).isEqualTo(2);
+    }
+
+    @Test
+    void aNewRegistrationTakesOverAKeyThatItsListingDidNotHave() throws Exception {
+        Registration later = holdingFirst(TxnRequest.class::isInstance)
+                .registration("r", "later")
+                .ttl(LONG)
+                .start();
+        var write = held.take();
+        register(direct, "earlier");
+        write.pass();
+        assertThat(later.registered().join()).isEqualTo(awaitValue("later").getModRevision());
+    }
+
+    @Test
+    void aGroupRemovesOnlyItsOwnKeys() {
+        put("g/plain", "");
+        RegistrationGroup group = client.registrationGroup("g/")
+                .ttl(LONG)
+                .onFailure(failures::add)
+                .start();
+        group.put("taken", "");
+        group.put("own", "");
+        group.registered("own").join();
+        long taken = direct.registration("g/taken", "other")
+                .ttl(LONG)
+                .start()
+                .registered()
+                .join();
+        awaitDisplacement();
+        List.of("plain", "taken", "own").forEach(group::remove);
+        awaitKeys("g/own", 0);
+        assertThat(stored("g/plain")).hasSize(1);
+        assertThat(stored("g/taken")).extracting(KeyValue::getModRevision).containsExactly(taken);
+    }
+
+    private void awaitDisplacement() {
+        Await.until(
+                "the report",
+                () -> failures.stream().anyMatch(failure -> failure.getCode() == Status.Code.ALREADY_EXISTS));
     }
 }

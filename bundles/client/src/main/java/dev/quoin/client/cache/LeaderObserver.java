@@ -81,7 +81,7 @@ public final class LeaderObserver implements RangeCache.Observer {
 
     @Override
     public void failed(Status reason, boolean temporary) {
-        if (!temporary || !loaded) {
+        if (!temporary) {
             cache.close();
             serial.execute(() -> done.completeExceptionally(new CompletionException(reason.asRuntimeException())));
         }

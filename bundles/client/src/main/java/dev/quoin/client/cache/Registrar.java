@@ -5,6 +5,7 @@ import dev.quoin.client.connection.Backoff;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.Promise;
+import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.keys.Txns;
 import dev.quoin.client.lease.Leases;
@@ -12,7 +13,7 @@ import dev.quoin.client.lease.RenewedLease;
 import dev.quoin.client.reconcile.Failures;
 import dev.quoin.client.reconcile.Reconciler;
 import dev.quoin.client.reconcile.Store;
-import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
@@ -30,9 +31,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps keys in the store on one lease. It compares them with a cache of their range, and so repairs whatever made them differ:
  * an expiry, a deletion, a restore, or one of its own writes that arrived late.
+ *
+ * <p>Only a key's first write takes it from another lease. Each write names the lease that it replaces, because the cache is
+ * stale after an outage, and a request may arrive late.
  */
 public final class Registrar extends Reconciler implements RangeCache.Observer {
     private static final Duration REVOKE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(1);
     private static final Status CLOSED =
             Status.CANCELLED.withDescription("the registration is closed, or its key was removed");
 
@@ -65,13 +70,33 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
         /** The revision at which this value was written with the current lease, or 0. */
         long written;
 
-        /** Whether the cache is behind that write. */
-        boolean awaitsEvent;
+        /** The key's mod revision in the last response. The cache counts only when it has reached that. */
+        long seen;
 
-        /** Whether another lease has taken the key over. */
-        boolean displaced;
+        /** The lease that the key has, as far as is known. */
+        long holder;
+
+        /** Whether no write can have been applied yet. */
+        boolean isNew = true;
+
+        /** The lease of the last write that succeeded; before that, the lease that the first write was to replace. */
+        long replaceable;
 
         volatile boolean present;
+
+        void wrote(long lease, long revision) {
+            isNew = false;
+            holder = lease;
+            replaceable = lease;
+            seen = revision;
+        }
+
+        /** The response counts until the cache has its entry, or for an absent key until the next write, which follows at once. */
+        void found(RangeResponse current) {
+            boolean absent = current.getKvsCount() == 0;
+            holder = absent ? 0 : current.getKvs(0).getLease();
+            seen = absent ? Long.MAX_VALUE : current.getKvs(0).getModRevision();
+        }
     }
 
     public Registrar(Store store, Leases leases, KeyRange range, Duration ttl, Failures failures) {
@@ -169,11 +194,20 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
     }
 
     private boolean needsWrite(ByteString key, Wanted entry, @Nullable KeyValue found) {
-        boolean foreign = found != null && found.getLease() != 0 && !isOwn(found.getLease());
-        entry.displaced &= foreign;
-        if (entry.written == 0 || lease == null) {
-            return !entry.displaced;
-        } else if (entry.awaitsEvent && stored.revision() < entry.written) {
+        boolean cacheIsBehind = stored.revision() < entry.seen;
+        if (!cacheIsBehind) {
+            entry.holder = found == null ? 0 : found.getLease();
+        }
+        if (!entry.isNew && entry.holder != 0 && entry.holder != entry.replaceable && !isOwn(entry.holder)) {
+            entry.present = false;
+            // Two registrations that took a key back from each other would never stop writing.
+            failures.report(
+                    Status.ALREADY_EXISTS.withDescription("another lease has taken over the key " + KeyRange.quoted(key)
+                            + "; it is registered again when that lease ends. Give each instance its own key"));
+            return false;
+        } else if (entry.written == 0 || lease == null) {
+            return true;
+        } else if (cacheIsBehind) {
             return false;
         } else if (found != null
                 && found.getLease() == lease.id()
@@ -183,14 +217,6 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             return false;
         }
         entry.present = false;
-        if (foreign) {
-            entry.displaced = true;
-            // Two registrations that took a key back from each other would never stop writing.
-            failures.report(
-                    Status.ALREADY_EXISTS.withDescription("another lease has taken over the key " + KeyRange.quoted(key)
-                            + "; it is registered again when that lease ends. Give each instance its own key"));
-            return false;
-        }
         return true;
     }
 
@@ -208,22 +234,32 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             return;
         }
         ByteString value = entry.value;
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(key)
-                .setValue(value)
-                .setLease(used.id())
+        TxnRequest txn = Txns.when(Txns.hasLease(key, entry.holder), Txns.put(key, value, used.id())).toBuilder()
+                .addFailure(Txns.read(KeyRange.ofKey(key).read()))
                 .build();
         await(
-                store.callIdempotent(KVGrpc.getPutMethod(), put),
+                store.callReconciled(KVGrpc.getTxnMethod(), txn),
                 response -> {
+                    if (!response.getSucceeded()) {
+                        // After a restore the cache is ahead of the store, and misleads each attempt until it has
+                        // listed again.
+                        backOff(RETRY_MAX);
+                        entry.found(response.getResponses(0).getResponseRange());
+                        writeAgain(key, entry);
+                        return;
+                    }
                     resetBackoff();
+                    entry.wrote(used.id(), response.getHeader().getRevision());
                     if (used.equals(lease) && value.equals(entry.value)) {
-                        entry.written = response.getHeader().getRevision();
-                        entry.awaitsEvent = true;
+                        entry.written = entry.seen;
                         confirm(entry);
                     }
                 },
                 failure -> {
+                    if (entry.isNew && RetryPolicy.isOutcomeUnknown(failure)) {
+                        entry.isNew = false;
+                        entry.replaceable = entry.holder;
+                    }
                     if (failure.getCode() == Status.Code.NOT_FOUND) {
                         used.close();
                         backOff(failure);
@@ -287,7 +323,7 @@ public final class Registrar extends Reconciler implements RangeCache.Observer {
             }
         }
         if (listed) {
-            wanted.values().forEach(entry -> entry.awaitsEvent = false);
+            wanted.values().forEach(entry -> entry.seen = 0);
             dirty.addAll(wanted.keySet());
         }
         wake();

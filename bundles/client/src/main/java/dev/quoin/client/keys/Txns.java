@@ -30,6 +30,15 @@ public final class Txns {
                 .build();
     }
 
+    /** Holds if the key has this lease, which is 0 for an absent key too. */
+    public static Compare hasLease(ByteString key, long lease) {
+        return Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.LEASE)
+                .setLease(lease)
+                .build();
+    }
+
     public static Compare hasValue(ByteString key, ByteString value) {
         return Compare.newBuilder()
                 .setKey(key)
