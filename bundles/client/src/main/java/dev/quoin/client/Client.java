@@ -8,6 +8,7 @@ import dev.quoin.client.lease.Leases;
 import dev.quoin.client.lock.Acquisition;
 import dev.quoin.client.lock.ClaimFuture;
 import dev.quoin.client.lock.Contenders;
+import dev.quoin.client.lock.Patience;
 import dev.quoin.client.lock.QueueKeys;
 import dev.quoin.client.reconcile.Store;
 import dev.quoin.rpc.etcdserverpb.Compare;
@@ -369,7 +370,7 @@ public final class Client implements AutoCloseable {
                 claim -> contenders.enqueue(store, keys, lease.renewed, value, claim),
                 store.transport::dispatch,
                 hold -> new Ownership(this, lease, hold),
-                true);
+                Patience.unlimited());
     }
 
     Acquisition.Target target(String name, Duration ttl, ByteString value) {

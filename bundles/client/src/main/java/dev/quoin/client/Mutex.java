@@ -3,13 +3,12 @@ package dev.quoin.client;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.lock.Acquisition;
 import dev.quoin.client.lock.ClaimFuture;
+import dev.quoin.client.lock.Patience;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -23,14 +22,14 @@ import java.util.concurrent.locks.Lock;
  * }
  * }</pre>
  *
+ * <p>At most 8 of a client's requests for a name stand in the cluster's queue. The others wait in this process, in their order.
+ *
  * <p>A caller waits through outages. It gets a {@link io.grpc.StatusRuntimeException} if the server refuses, for example for a
  * missing permission, or if the client is closed.
  *
  * @since 1.2
  */
 public final class Mutex {
-    /** How long {@link #tryLock()} waits for the cluster's answer. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     private final Client client;
     private final Acquisition.Target target;
@@ -45,22 +44,22 @@ public final class Mutex {
 
     /** Waits for the lock. An interrupt withdraws the request. */
     public Ownership lock() throws InterruptedException {
-        return await(request(true), Long.MAX_VALUE).orElseThrow();
+        return await(Patience.unlimited()).orElseThrow();
     }
 
     /** Takes the lock if nobody holds it or waits for it. The result is also empty if the cluster does not answer in 5 seconds. */
     public Optional<Ownership> tryLock() throws InterruptedException {
-        return await(request(false), ANSWER_TIMEOUT.toNanos());
+        return await(Patience.atMost(0));
     }
 
     /**
-     * Waits a limited time for the lock, and withdraws the request if the result is empty.
+     * Waits a limited time for the lock, and withdraws the request if the result is empty. With less than a second, it
+     * writes nothing and takes no place in the queue until the holder that it has found has left.
      *
      * @param timeout the longest wait, which includes two writes to the cluster; zero or less means {@link #tryLock()}
      */
     public Optional<Ownership> tryLock(Duration timeout) throws InterruptedException {
-        long nanos = TimeUnit.NANOSECONDS.convert(timeout);
-        return nanos <= 0 ? tryLock() : await(request(true), nanos);
+        return await(Patience.atMost(TimeUnit.NANOSECONDS.convert(timeout)));
     }
 
     /**
@@ -69,13 +68,17 @@ public final class Mutex {
      */
     public CompletableFuture<Ownership> lockAsync() {
         return ClaimFuture.start(
-                target::acquire, client.store.transport::dispatch, hold -> new Ownership(client, hold), true);
+                target::acquire,
+                client.store.transport::dispatch,
+                hold -> new Ownership(client, hold),
+                Patience.unlimited());
     }
 
     /**
      * Returns this lock as a {@link Lock}, which belongs to a thread and is reentrant, also across the mutexes that one client has
      * for one name. If the lock was lost, {@code unlock} and a further {@code lock} throw an {@link IllegalMonitorStateException}.
-     * It has no conditions. A {@code tryLock} of less than a second first acts as {@link #tryLock()}, so that it takes a free lock.
+     * It has no conditions. A {@code tryLock} of less than a second takes a free lock even if that needs longer, unless
+     * the cluster leaves a step unanswered for a second.
      */
     public Lock asLock() {
         return reentrant;
@@ -87,22 +90,30 @@ public final class Mutex {
     }
 
     /** The future completes on the event loop, so a caller may wait for it on the client's executor. */
-    CompletableFuture<Ownership> request(boolean waits) {
-        return ClaimFuture.start(target::acquire, Runnable::run, hold -> new Ownership(client, hold), waits);
+    CompletableFuture<Ownership> request(Patience patience) {
+        return ClaimFuture.start(
+                claim -> target.acquire(claim, patience.isBrief()),
+                Runnable::run,
+                hold -> new Ownership(client, hold),
+                patience);
     }
 
-    private static Optional<Ownership> await(CompletableFuture<Ownership> request, long nanos)
-            throws InterruptedException {
+    Optional<Ownership> await(Patience patience) throws InterruptedException {
+        CompletableFuture<Ownership> request = request(patience);
+        CountDownLatch done = new CountDownLatch(1);
+        Calls.onDone(request, (owner, failure) -> done.countDown());
         try {
-            return Optional.of(request.get(nanos, TimeUnit.NANOSECONDS));
+            boolean over;
+            do {
+                over = done.await(patience.remainingNanos(), TimeUnit.NANOSECONDS);
+            } while (!over && patience.remainingNanos() > 0);
         } catch (InterruptedException e) {
             if (!request.cancel(false) && !request.isCompletedExceptionally()) {
                 var unused = request.join().release();
             }
             throw e;
-        } catch (TimeoutException | CancellationException | ExecutionException e) {
-            // The lock may have been granted just now.
-            return request.cancel(false) ? Optional.empty() : Optional.of(Calls.join(request));
         }
+        // The lock may have been granted just now.
+        return request.cancel(false) ? Optional.empty() : Optional.of(Calls.join(request));
     }
 }

@@ -3,7 +3,7 @@ package dev.quoin.client;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
-import java.time.Duration;
+import dev.quoin.client.lock.Patience;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,7 @@ final class ReentrantMutex implements Lock {
     @Override
     public void lock() {
         if (!reenter()) {
-            enter(Optional.of(Calls.join(mutex.request(true))));
+            enter(Optional.of(Calls.join(mutex.request(Patience.unlimited()))));
         }
     }
 
@@ -65,10 +65,7 @@ final class ReentrantMutex implements Lock {
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         checkInterrupt();
-        long nanos = unit.toNanos(time);
-        // A free lock must be taken, even if that takes longer than the caller would wait for a holder.
-        boolean brief = nanos > 0 && nanos < TimeUnit.SECONDS.toNanos(1);
-        return reenter() || (brief && enter(mutex.tryLock())) || enter(mutex.tryLock(Duration.ofNanos(nanos)));
+        return reenter() || enter(mutex.await(Patience.forHolder(unit.toNanos(time))));
     }
 
     @Override

@@ -61,13 +61,18 @@ final class SuppliedTokensTest {
                 });
         var watch = ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
                 .addMethod(WatchGrpc.getWatchMethod(), (call, headers) -> {
-                    if (answer(
-                            call,
-                            headers,
-                            WatchResponse.newBuilder().setCreated(true).build())) {
-                        watches.add(call);
-                    }
-                    return new ServerCall.Listener<>() {};
+                    call.request(1);
+                    return new ServerCall.Listener<WatchRequest>() {
+                        @Override
+                        public void onMessage(WatchRequest request) {
+                            if (answer(
+                                    call,
+                                    headers,
+                                    WatchResponse.newBuilder().setCreated(true).build())) {
+                                watches.add(call);
+                            }
+                        }
+                    };
                 });
         server = InProcessServerBuilder.forName(name)
                 .addService(kv.build())

@@ -2,10 +2,14 @@ package dev.quoin.client.lock;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
+import dev.quoin.client.connection.DelayedTask;
+import dev.quoin.client.connection.RetryPolicy;
+import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.lease.Leases;
 import dev.quoin.client.lease.RenewedLease;
 import dev.quoin.client.reconcile.Reconciler;
 import dev.quoin.client.reconcile.Store;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.Status;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves a claim with a lease of its own, and queues again with a new lease if that one is lost during the wait. No two attempts
  * share a key, so whatever one leaves behind, even in a snapshot, ends with its lease.
+ *
+ * <p>A member that applies nothing may still pass renewals on. A waiter there would never learn of its turn, and keep all others
+ * out. So it reads regularly, and gives its lease up when no read has been answered for a TTL.
  */
 public final class Acquisition extends Reconciler implements Claim {
     /** A lock or election, and how a participant enters it. */
@@ -20,35 +27,130 @@ public final class Acquisition extends Reconciler implements Claim {
             Store store, Leases leases, Contenders contenders, QueueKeys keys, Duration ttl, ByteString value) {
         /** Starts an acquisition, and returns what withdraws the claim, also after it was granted. Any thread may call both. */
         public Runnable acquire(Claim claim) {
-            Acquisition acquisition = new Acquisition(this, claim);
+            return acquire(claim, false);
+        }
+
+        /** A brief request writes nothing while the lock stays with its holder. */
+        public Runnable acquire(Claim claim, boolean brief) {
+            Acquisition acquisition = new Acquisition(this, claim, brief);
             acquisition.start();
             return () -> acquisition.submit(acquisition::withdraw);
         }
     }
 
+    private static final Status STALLED =
+            Status.UNAVAILABLE.withDescription("no member has answered a read for a TTL, so the request queues again");
+
     private final Target target;
     private final Claim claim;
+    private final boolean brief;
+    private final DelayedTask nextRead;
+    private final DelayedTask stall;
+    private @Nullable LocalQueue queue;
     private @Nullable RenewedLease lease;
-    private Runnable leaveQueue = () -> {};
+    private @Nullable Runnable leaveQueue;
+    private @Nullable Hold held;
+    private boolean hadItsTurn;
     private boolean decided;
 
-    private Acquisition(Target target, Claim claim) {
+    private Acquisition(Target target, Claim claim, boolean brief) {
         super(target.store());
         this.target = target;
         this.claim = claim;
+        this.brief = brief;
+        nextRead = new DelayedTask(store.transport, this::wake);
+        stall = new DelayedTask(store.transport, () -> {
+            dropLease();
+            retryIf(true, STALLED);
+        });
     }
 
     @Override
     protected void step() {
-        if (lease == null) {
-            await(
-                    target.leases().grant(target.ttl()),
-                    granted -> {
-                        lease = granted;
-                        leaveQueue = target.contenders().enqueue(store, target.keys(), granted, target.value(), this);
-                        claim.leased(granted);
-                    },
-                    failure -> retryIf(isTemporary(failure), failure));
+        if (queue == null) {
+            queue = target.contenders().queueOf(store, target.keys());
+            if (brief) {
+                queue.watchHolder(this, store, target.keys());
+            } else {
+                queue.add(this);
+            }
+        } else if (lease == null) {
+            if (queue.isAdmitted(this)) {
+                grantLease();
+            }
+        } else if (leaveQueue == null) {
+            if (queue.mayWrite(this)) {
+                leaveQueue = target.contenders().enqueue(store, target.keys(), lease, target.value(), this);
+                memberAnswered();
+            }
+        } else if (!nextRead.isScheduled()) {
+            read();
+        }
+    }
+
+    private void grantLease() {
+        await(
+                target.leases().grant(target.ttl()),
+                granted -> {
+                    lease = granted;
+                    claim.leased(granted);
+                },
+                failure -> retryIf(isTemporary(failure), failure));
+    }
+
+    private void read() {
+        stall.schedule(Math.max(target.ttl().toNanos(), store.connection.settings.checkInterval.toNanos()));
+        await(
+                store.callIdempotent(
+                        KVGrpc.getRangeMethod(),
+                        KeyRange.revisionProbe(target.keys().prefix())),
+                response -> memberAnswered(),
+                failure -> {
+                    if (RetryPolicy.blamesEndpoint(failure)) {
+                        backOff(failure);
+                    } else {
+                        memberAnswered();
+                    }
+                });
+    }
+
+    private void memberAnswered() {
+        stall.cancel();
+        nextRead.schedule(store.connection.settings.checkInterval.toNanos());
+    }
+
+    void queueChanged() {
+        wake();
+    }
+
+    void looked(boolean free) {
+        if (free) {
+            claim.foundFree();
+        } else {
+            claim.queued();
+        }
+    }
+
+    /** Whether its key was written, or a step has failed. One that keeps failing must not hold up those behind it. */
+    boolean hasHadItsTurn() {
+        return hadItsTurn;
+    }
+
+    boolean isAfter(long revision) {
+        return held == null || (held.isHeld() && held.createRevision > revision);
+    }
+
+    private void endTurn() {
+        if (!hadItsTurn && queue != null) {
+            hadItsTurn = true;
+            queue.advance();
+        }
+    }
+
+    private void leaveLocalQueue() {
+        if (queue != null) {
+            queue.remove(this);
+            queue = null;
         }
     }
 
@@ -58,6 +160,9 @@ public final class Acquisition extends Reconciler implements Claim {
             return;
         }
         decided = true;
+        held = hold;
+        endTurn();
+        var unused = hold.lease.onEnd(this::leaveLocalQueue);
         // A holder that has lost the lock may still be running, so only its release hastens the lease's end.
         Calls.onDone(hold.ended, (released, lost) -> {
             if (lost != null) {
@@ -80,6 +185,7 @@ public final class Acquisition extends Reconciler implements Claim {
     @Override
     public void queued() {
         resetBackoff();
+        endTurn();
         if (!decided) {
             claim.queued();
         }
@@ -87,6 +193,7 @@ public final class Acquisition extends Reconciler implements Claim {
 
     @Override
     public void retrying(Status reason) {
+        endTurn();
         if (!decided) {
             claim.retrying(reason);
         }
@@ -95,32 +202,43 @@ public final class Acquisition extends Reconciler implements Claim {
     private void retryIf(boolean temporary, Status reason) {
         if (temporary && !isClientClosing()) {
             backOff(reason);
-            claim.retrying(reason);
+            retrying(reason);
         } else {
-            withdraw();
-            claim.failed(isClientClosing() ? Calls.CLIENT_CLOSED : reason);
+            refuse(reason);
         }
+    }
+
+    void refuse(Status reason) {
+        withdraw();
+        claim.failed(isClientClosing() ? Calls.CLIENT_CLOSED : reason);
     }
 
     private void withdraw() {
         decided = true;
         dropLease();
         finish();
+        leaveLocalQueue();
     }
 
     private void dropLease() {
         RenewedLease dropped = lease;
         lease = null;
-        if (dropped != null) {
+        stall.cancel();
+        if (leaveQueue != null) {
             leaveQueue.run();
+            leaveQueue = null;
+        }
+        if (dropped != null) {
             var unused = dropped.revoke();
         }
     }
 
     @Override
     protected void finished() {
+        nextRead.cancel();
+        stall.cancel();
         if (!decided) {
-            retryIf(false, Calls.CLIENT_CLOSED);
+            refuse(Calls.CLIENT_CLOSED);
         }
     }
 }

@@ -9,8 +9,11 @@ public interface Claim {
 
     void failed(Status reason);
 
-    /** The key is written, and another participant is ahead of it. */
+    /** Another participant is ahead. */
     default void queued() {}
+
+    /** A read has found nobody ahead. */
+    default void foundFree() {}
 
     /** A step has failed, and will be repeated. */
     default void retrying(Status reason) {}

@@ -1,6 +1,7 @@
 package dev.quoin.client.lock;
 
 import dev.quoin.client.connection.Promise;
+import dev.quoin.client.lease.RenewedLease;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -11,16 +12,17 @@ public final class ClaimFuture<T> {
     private final Function<Claim, Runnable> queue;
     private final Executor executor;
     private final Function<Hold, T> wrapper;
-    private final boolean waits;
+    private final Patience patience;
     private final Promise<T> result = new Promise<>(this::abandon);
     private Runnable withdraw = () -> {};
     private boolean abandoned;
 
-    private ClaimFuture(Function<Claim, Runnable> queue, Executor executor, Function<Hold, T> wrapper, boolean waits) {
+    private ClaimFuture(
+            Function<Claim, Runnable> queue, Executor executor, Function<Hold, T> wrapper, Patience patience) {
         this.queue = queue;
         this.executor = executor;
         this.wrapper = wrapper;
-        this.waits = waits;
+        this.patience = patience;
     }
 
     /**
@@ -28,11 +30,11 @@ public final class ClaimFuture<T> {
      *
      * @param queue takes a claim, and returns what withdraws it
      * @param executor completes the future; it is called on the event loop
-     * @param waits whether to wait for another holder; otherwise the future is cancelled if there is one
+     * @param patience the future is cancelled if this has run out when another participant is found ahead
      */
     public static <T> CompletableFuture<T> start(
-            Function<Claim, Runnable> queue, Executor executor, Function<Hold, T> wrapper, boolean waits) {
-        ClaimFuture<T> future = new ClaimFuture<>(queue, executor, wrapper, waits);
+            Function<Claim, Runnable> queue, Executor executor, Function<Hold, T> wrapper, Patience patience) {
+        ClaimFuture<T> future = new ClaimFuture<>(queue, executor, wrapper, patience);
         future.ask();
         return future.result;
     }
@@ -68,8 +70,19 @@ public final class ClaimFuture<T> {
         }
 
         @Override
+        public void foundFree() {
+            patience.answered();
+        }
+
+        @Override
+        public void leased(RenewedLease lease) {
+            patience.answered();
+        }
+
+        @Override
         public void queued() {
-            if (!waits) {
+            patience.foundAnother();
+            if (patience.remainingNanos() <= 0) {
                 executor.execute(() -> result.cancel(false));
             }
         }

@@ -164,7 +164,7 @@ final class Contender extends Reconciler {
                         .addAllFailure(look)
                         .build();
         await(
-                store.call(KVGrpc.getTxnMethod(), txn, store.options()),
+                store.callReconciled(KVGrpc.getTxnMethod(), txn),
                 response -> {
                     if (!response.getSucceeded() && unwritten == null) {
                         unwritten = value;

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Contenders {
     private final Map<ByteString, List<Contender>> byKey = new HashMap<>();
+    private final Map<ByteString, LocalQueue> byName = new HashMap<>();
 
     /** Queues a claim, and returns what withdraws it, also after it was granted. Any thread may call both. */
     public Runnable enqueue(Store store, QueueKeys keys, RenewedLease lease, ByteString value, Claim claim) {
@@ -24,6 +25,11 @@ public final class Contenders {
             contender.join().add(claim, value);
         });
         return () -> store.transport.loop.execute(() -> contender.join().withdraw(claim));
+    }
+
+    LocalQueue queueOf(Store store, QueueKeys keys) {
+        return byName.computeIfAbsent(
+                store.prefix.concat(keys.prefix()), name -> new LocalQueue(() -> byName.remove(name)));
     }
 
     Contender of(Store store, QueueKeys keys, RenewedLease lease) {

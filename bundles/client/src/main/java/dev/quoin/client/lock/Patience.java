@@ -1,0 +1,58 @@
+package dev.quoin.client.lock;
+
+import java.util.concurrent.TimeUnit;
+
+/** How long the caller of one request waits for a holder, and how long for the cluster's answers. Thread-safe. */
+public final class Patience {
+    /** A shorter wait counts as polling. */
+    private static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ALL_ANSWERS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final long began = System.nanoTime();
+    private final long limitNanos;
+    private final long answerNanos;
+    private volatile long lastAnswer = began;
+    private volatile boolean behindAnother;
+
+    private Patience(long limitNanos, long answerNanos) {
+        this.limitNanos = Math.max(0, limitNanos);
+        this.answerNanos = limitNanos <= 0 ? ALL_ANSWERS_NANOS : answerNanos;
+    }
+
+    public static Patience unlimited() {
+        return atMost(Long.MAX_VALUE);
+    }
+
+    /** The limit covers the whole request. With zero or less, the caller waits only for the cluster's answers. */
+    public static Patience atMost(long nanos) {
+        return new Patience(nanos, 0);
+    }
+
+    /** Like {@link #atMost}, but a free lock is taken even after a brief limit, as long as each step is answered in a second. */
+    public static Patience forHolder(long nanos) {
+        return new Patience(nanos, nanos < BRIEF_NANOS ? ANSWER_NANOS : 0);
+    }
+
+    public boolean isBrief() {
+        return limitNanos < BRIEF_NANOS;
+    }
+
+    /** Returns the time after which to ask again, or zero or less if the caller should give up. */
+    public long remainingNanos() {
+        long waited = System.nanoTime() - began;
+        if (waited < limitNanos || behindAnother || answerNanos == 0) {
+            return limitNanos - waited;
+        }
+        return Math.min(ALL_ANSWERS_NANOS, lastAnswer - began + answerNanos) - waited;
+    }
+
+    void answered() {
+        lastAnswer = System.nanoTime();
+    }
+
+    void foundAnother() {
+        behindAnother = true;
+    }
+}

@@ -1,0 +1,141 @@
+package dev.quoin.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.client.lock.ClaimFuture;
+import dev.quoin.client.lock.Patience;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CallRelay;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Test;
+
+/** What crowds and brief requests cost the cluster, and that they get their turn. */
+final class LockWaitersTest extends EtcdFixture {
+    private long revision() {
+        return direct.delete("absent").join().getHeader().getRevision();
+    }
+
+    @Test
+    void aCrowdHasEightKeysKeepsItsOrderAndLetsAnotherProcessIn() throws Exception {
+        List<CompletableFuture<Ownership>> requests = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            requests.add(client.mutex("m", LONG).lockAsync());
+        }
+        awaitKeys("m/", 8);
+        requests.add(8, direct.mutex("m", LONG).lockAsync());
+        awaitKeys("m/", 9);
+        requests.remove(20).cancel(false);
+        requests.remove(3).cancel(false);
+        long token = 0;
+        for (CompletableFuture<Ownership> request : requests) {
+            try (Ownership owner = request.join()) {
+                assertThat(owner.fencingToken()).isGreaterThan(token);
+                token = owner.fencingToken();
+                assertThat(stored("m/")).hasSizeLessThanOrEqualTo(9);
+            }
+        }
+        assertThat(stored("m/")).isEmpty();
+    }
+
+    @Test
+    void holdersThatLoseTheLockAndNeverReleaseItFreeTheirPlaces() throws Exception {
+        for (int i = 0; i < 9; i++) {
+            revoke(client.mutex("m", LONG).lock().lease().id());
+        }
+        assertThat(client.mutex("m").tryLock()).isPresent();
+    }
+
+    @Test
+    void aRequestThatKeepsFailingHoldsUpNoOther() throws Exception {
+        CompletableFuture<Ownership> failing =
+                client.intercept(new CallRelay(held::add)).mutex("m").lockAsync();
+        CompletableFuture<Ownership> next = client.mutex("m").lockAsync();
+        held.take().fail(Status.UNAVAILABLE);
+        assertThat(next.join().isHeld()).isTrue();
+        assertThat(failing).isNotDone();
+    }
+
+    @Test
+    void briefRequestsForAHeldLockOnlyRead() throws Exception {
+        direct.mutex("m", LONG).lock();
+        Mutex mutex = client.intercept(
+                        new CallRelay(call -> !(call.message() instanceof RangeRequest) && held.add(call)))
+                .mutex("m");
+        assertThat(mutex.tryLock()).isEmpty();
+        assertThat(mutex.tryLock(Duration.ofMillis(50))).isEmpty();
+        assertThat(mutex.asLock().tryLock(50, TimeUnit.MILLISECONDS)).isFalse();
+        assertThat(held).isEmpty();
+    }
+
+    @Test
+    void ofManyAttemptsAtAFreeLockOnlyTheWinnerWrites() throws Exception {
+        long before = revision();
+        Mutex mutex = holdingFirst(LeaseGrantRequest.class::isInstance).mutex("m", LONG);
+        CompletableFuture<Ownership> winner = mutex.request(Patience.atMost(0));
+        var grant = held.take();
+        for (int i = 0; i < 5; i++) {
+            CompletableFuture<Ownership> loser = mutex.request(Patience.atMost(0));
+            Await.until("the refusal", loser::isCancelled);
+        }
+        grant.pass();
+        assertThat(winner.join().fencingToken()).isEqualTo(before + 1).isEqualTo(revision());
+    }
+
+    @Test
+    void aBriefRequestQueuesOnceTheLockChangesHands() throws Exception {
+        Ownership first = direct.mutex("m", LONG).lock();
+        CompletableFuture<Ownership> second = direct.mutex("m", LONG).lockAsync();
+        awaitKeys("m/", 2);
+        Client view = holdingFirst(RangeRequest.class::isInstance);
+        // The request is brief, but has no limit that a slow machine could exceed.
+        CompletableFuture<Long> third = ClaimFuture.start(
+                claim -> view.target("m", LONG, ByteString.EMPTY).acquire(claim, true),
+                Runnable::run,
+                hold -> hold.createRevision,
+                Patience.unlimited());
+        var read = held.take();
+        read.send().join();
+        read.reply();
+        first.close();
+        awaitKeys("m/", 2);
+        second.join().close();
+        assertThat(third.join()).isGreaterThan(second.join().fencingToken());
+    }
+
+    @Test
+    void aBriefRequestOutlastsAnOutageButGetsARefusal() throws Exception {
+        CompletableFuture<Ownership> request =
+                client.intercept(new CallRelay(held::add)).mutex("m").request(Patience.atMost(0));
+        held.take().fail(Status.UNAVAILABLE);
+        held.take().fail(Status.PERMISSION_DENIED);
+        assertThat(ScriptedMember.failure(request)).isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    @Test
+    void theLockViewTakesAFreeLockHoweverBriefItsLimitIs() throws Exception {
+        client.get("connect").join();
+        assertThat(client.mutex("m").asLock().tryLock(1, TimeUnit.NANOSECONDS)).isTrue();
+    }
+
+    @Test
+    void theLastUnlockReleasesAndEachNamespaceHasItsOwnLock() throws Exception {
+        Lock lock = client.namespace("a/").mutex("m", LONG).asLock();
+        direct.mutex("b/m", LONG).lock();
+        assertThat(lock.tryLock()).isTrue();
+        assertThat(client.namespace("b/").mutex("m").asLock().tryLock()).isFalse();
+        assertThat(client.mutex("a/m").asLock().tryLock(1, TimeUnit.MINUTES)).isTrue();
+        lock.unlock();
+        assertThat(stored("a/m/")).hasSize(1);
+        lock.unlock();
+        assertThat(stored("a/m/")).isEmpty();
+    }
+}
