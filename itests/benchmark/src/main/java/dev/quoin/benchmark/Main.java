@@ -22,10 +22,10 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            String cpus =
-                    Set.of("--production", "--store", "--objects", "--ordinary").contains(group)
-                            ? Options.BOTH_CPUS
-                            : options.serverCpus;
+            String cpus = Set.of("--production", "--store", "--objects", "--ordinary", "--recipes")
+                            .contains(group)
+                    ? Options.BOTH_CPUS
+                    : options.serverCpus;
             Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
                     + options.scale + ", beside etcd " + pair.version());
             switch (group) {
@@ -40,6 +40,7 @@ public final class Main {
                 case "--swaps" -> new SwapRows(pair).run();
                 case "--rollout" -> new RolloutRows(pair).run();
                 case "--limits" -> new LimitRows(pair).run();
+                case "--recipes" -> new RecipeRows(pair).run();
                 case "--starts" -> new StartRows(pair).run();
                 case "--cluster" -> new ClusterRows(pair).run();
                 case "--archive" -> new ArchiveRows(pair).run();

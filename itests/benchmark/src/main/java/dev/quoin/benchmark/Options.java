@@ -52,6 +52,7 @@ final class Options {
                         "--objects",
                         "--ordinary",
                         "--limits",
+                        "--recipes",
                         "--growth",
                         "--swaps",
                         "--rollout",
@@ -136,6 +137,7 @@ final class Options {
                                 beside defragmentations
               --rollout         quoin deploy of the bundle server to three members, beside a rolling restart of etcd
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
+              --recipes         the Java client's lock: a crowd of threads, idle candidates of Spring, and two clients beside jetcd's
               --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
 
             Options:

@@ -1,23 +1,29 @@
 package dev.quoin.compat.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.StallRelay;
 import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The Java client's callers give up, ask again, block, throw and end, while relays stall, cut and lose replies, and members
  * restart. The seed chooses what happens, but not the order of the threads.
+ *
+ * <p>The long runs add tokens that expire, one address for all members, and members that stay stalled until the
+ * {@link ProgressChecks} have passed.
  */
 final class CarelessCallersTest {
     private static final int FAULTS = 8;
@@ -38,12 +47,20 @@ final class CarelessCallersTest {
     Path directory;
 
     private final List<TcpRelay> relays = new ArrayList<>();
+    private final List<StallRelay> disks = new ArrayList<>();
+    private final AtomicInteger nextMember = new AtomicInteger();
+    private TcpRelay balancer;
     private Cluster cluster;
+    private boolean progress;
 
     @AfterEach
     void stop() throws IOException {
         for (TcpRelay relay : relays) {
             relay.close();
+        }
+        disks.forEach(StallRelay::close);
+        if (balancer != null) {
+            balancer.close();
         }
         if (cluster != null) {
             cluster.close();
@@ -61,23 +78,72 @@ final class CarelessCallersTest {
         run(Server.Kind.ETCD, seed);
     }
 
+    @Seeded(count = 1)
+    @Tag("long")
+    void progressOnQuoin(long seed) throws Exception {
+        progress = true;
+        run(Server.Kind.QUOIN, seed);
+    }
+
+    @Seeded(count = 1)
+    @Tag("long")
+    void progressOnEtcd(long seed) throws Exception {
+        progress = true;
+        run(Server.Kind.ETCD, seed);
+    }
+
+    private void start(Server.Kind kind) throws IOException {
+        Path key = Files.writeString(
+                directory.resolve("jwt.key"), UUID.randomUUID().toString());
+        String[] flags = progress
+                ? new String[] {"--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,ttl=4s,priv-key=" + key}
+                : new String[0];
+        cluster = Cluster.of(
+                        directory,
+                        Collections.nCopies(3, kind),
+                        member -> member.embedded().flags(flags))
+                .start();
+        for (Server member : cluster.members()) {
+            int port = member.clientPort();
+            if (progress) {
+                StallRelay disk = new StallRelay(port);
+                disks.add(disk);
+                port = disk.port();
+            }
+            relays.add(new TcpRelay(port));
+        }
+        // It has no health checks.
+        balancer =
+                new TcpRelay(() -> relays.get(nextMember.getAndIncrement() % 3).port());
+        if (progress) {
+            for (String command : List.of("user add root:secret", "user grant-role root root", "auth enable")) {
+                cluster.etcdctl(cluster.member(0), command.split(" "));
+            }
+            try (Client anonymous =
+                    Client.builder().endpoints(cluster.member(0).endpoint()).build()) {
+                assertThatThrownBy(anonymous.get("key")::join).hasMessageContaining("user name is empty");
+            }
+        }
+    }
+
+    private ClientBuilder builder() {
+        return progress ? Client.builder().credentials("root", "secret") : Client.builder();
+    }
+
     private void run(Server.Kind kind, long seed) throws Exception {
         if (cluster == null) {
-            cluster = Cluster.of(directory, Collections.nCopies(3, kind), Server::embedded)
-                    .start();
-            for (Server member : cluster.members()) {
-                relays.add(new TcpRelay(member.clientPort()));
-            }
+            start(kind);
         }
         ExecutorService fewThreads = Executors.newFixedThreadPool(2);
         try (Mischief mischief = new Mischief(seed);
-                Client direct = Client.builder()
-                        .endpoints(cluster.endpoints().split(","))
-                        .build();
-                Client anywhere = Client.builder()
+                Client direct =
+                        builder().endpoints(cluster.endpoints().split(",")).build();
+                Client anywhere = builder()
                         .endpoints(relays.stream().map(TcpRelay::url).toList())
                         .build();
-                Client narrow = throughOneRelay(mischief).executor(fewThreads).build()) {
+                Client narrow = (progress ? builder().endpoints(balancer.url()) : throughOneRelay(mischief))
+                        .executor(fewThreads)
+                        .build()) {
             relays.forEach(relay -> relay.roundTrip(Duration.ofMillis(mischief.oneIn(3) ? 20 : 0)));
             List<BasicCallers> basic = Stream.of(anywhere, narrow)
                     .map(client -> new BasicCallers(mischief, client, direct))
@@ -93,6 +159,10 @@ final class CarelessCallersTest {
             mischief.caller(() -> write(mischief, direct));
             for (int i = 0; i < FAULTS; i++) {
                 disturb(mischief, i == RESTART_AT);
+            }
+            if (progress) {
+                requireProgress(mischief, direct, false);
+                requireProgress(mischief, direct, true);
             }
             for (String what : RECIPES ? List.of("events", "shared", "own", "leader") : List.of("events", "shared")) {
                 mischief.eventually(
@@ -114,8 +184,45 @@ final class CarelessCallersTest {
         }
     }
 
+    /** One member is silent, or answers but applies nothing, while clients that were connected to it wait. */
+    private void requireProgress(Mischief mischief, Client direct, boolean silent) throws InterruptedException {
+        int member = mischief.random.nextInt(3);
+        String fault = silent ? " and a silent member" : " and a member that applies nothing";
+        Client several = builder().endpoints(relays.get(member).url()).build();
+        several.get("connect").join();
+        several.setEndpoints(relays.stream().map(TcpRelay::url).toList());
+        nextMember.set(member);
+        try (ProgressChecks one = new ProgressChecks(
+                        mischief,
+                        "one address" + fault,
+                        builder().endpoints(balancer.url()).build(),
+                        direct);
+                ProgressChecks many = new ProgressChecks(mischief, "three addresses" + fault, several, direct)) {
+            // Any call that times out does this, and leaves the watches behind.
+            several.switchEndpoint();
+            nextMember.set(mischief.random.nextInt(3));
+            mischief.pause(8 * mischief.millis());
+            if (silent) {
+                relays.get(member).hang();
+            } else {
+                disks.get(member).stall();
+            }
+            one.release();
+            many.release();
+            long end = System.nanoTime() + ProgressChecks.BOUND.toNanos();
+            Await.until(
+                    "progress, or the end of its time",
+                    () -> System.nanoTime() - end > 0
+                            || (one.missing().isEmpty() && many.missing().isEmpty()));
+            mischief.violations.addAll(one.missing());
+            mischief.violations.addAll(many.missing());
+            relays.get(member).restore();
+            disks.get(member).restore();
+        }
+    }
+
     private ClientBuilder throughOneRelay(Mischief mischief) {
-        return Client.builder().endpoints(relays.get(mischief.random.nextInt(3)).url());
+        return builder().endpoints(relays.get(mischief.random.nextInt(3)).url());
     }
 
     private static void write(Mischief mischief, Client direct) {
