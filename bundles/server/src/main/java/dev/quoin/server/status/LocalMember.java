@@ -29,10 +29,9 @@ public record LocalMember(
     /** Returns the sections that the server knows without asking another bundle. */
     Report report() {
         Map<String, String> member = Map.of("release", "Quoin " + Releases.OWN, "engine", engine.get());
-        String reason = gate.get();
-        if (!reason.isEmpty()) {
+        if (!gate.get().isEmpty()) {
             // The member serves no request, and does not know yet which plugins it will have.
-            return new Report(Map.of(Report.MEMBER, member), List.of(reason), List.of());
+            return Report.of(Map.of(Report.MEMBER, member, Report.GATE, Map.of("deployment", "waiting")));
         }
         Map<String, String> states = new HashMap<>();
         for (FilterState filter : filters.get()) {
@@ -41,8 +40,13 @@ public record LocalMember(
                     filter.condition().name().toLowerCase(Locale.ROOT) + (filter.required() ? ", required" : ""));
         }
         return Report.of(Map.of(
-                Report.MEMBER, member,
-                Report.FILTERS, states,
-                Report.AUTHENTICATORS, authenticators.get()));
+                Report.MEMBER,
+                member,
+                Report.GATE,
+                Map.of(),
+                Report.FILTERS,
+                states,
+                Report.AUTHENTICATORS,
+                authenticators.get()));
     }
 }

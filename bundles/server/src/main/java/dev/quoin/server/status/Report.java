@@ -23,6 +23,7 @@ record Report(Map<String, Map<String, String>> sections, List<String> problems, 
     static final String BUNDLES = "bundles";
     static final String FILTERS = "filters";
     static final String AUTHENTICATORS = "authenticators";
+    static final String GATE = "gate";
     static final Report EMPTY = of(Map.of());
 
     static final int ENTRIES_MAX = 1024;

@@ -87,7 +87,8 @@ class StatusMonitorTest {
         gate = "a jar is missing";
         add(2, path -> withFilter(2, "active"));
         executors.pass(POLL);
-        assertThat(monitor.problems()).containsExactly(gate);
+        assertThat(monitor.problems()).isEmpty();
+        assertThat(compared()).contains("'section':'gate','name':'deployment','values':['waiting',null]");
 
         gate = "";
         assertThat(monitor.problems()).singleElement().asString().startsWith("lacks the request filter");
