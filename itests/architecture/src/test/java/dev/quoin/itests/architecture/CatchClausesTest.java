@@ -1,5 +1,6 @@
 package dev.quoin.itests.architecture;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,16 +8,46 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A plugin that is written in Kotlin or with Lombok throws checked exceptions that it does not declare. */
+/** Other people's code may throw anything, so it is called through {@code SafeCaller}, and not inside a clause of each caller's own. */
 final class CatchClausesTest {
     private static final Pattern ALL_UNCHECKED =
             Pattern.compile("RuntimeException\\s+\\| Error\\b|\\bError\\s+\\| RuntimeException");
 
+    private static final Pattern THROWABLE = Pattern.compile("catch\\s*\\([^)]*\\bThrowable\\b");
+
+    /** The classes that may catch {@code Throwable}, each with its reason. */
+    private static final Map<String, String> ALLOWED = Map.ofEntries(
+            entry("errors/SafeCaller", "It is the helper that all others use."),
+            entry("errors/UnprintableException", "It calls the methods of the exceptions that SafeCaller has caught."),
+            entry("memory/MemoryBudget", "It runs a waiter's callback, and the API bundle embeds no other module."),
+            entry("metrics/RelayedMeters", "It calls a provider's meters, and the API bundle embeds no other module."),
+            entry("grpc/UnreadOutput", "MethodHandle.invokeExact declares Throwable."),
+            entry("concurrent/ThreadSerialExecutor", "Whatever ends the Raft or apply thread must stop the member."),
+            entry("limits/MemberLimits", "Its periodic task must survive, and the bundle does not embed gocompat."),
+            entry("runtime/OwnThread", "It hands whatever was thrown, unchanged, to the thread that waits."),
+            entry("embedded/JoinTransport", "It runs the host's client settings, and the kit does not embed gocompat."),
+            entry("embedded/Slf4jLogger", "It calls the host's appenders, and the kit does not embed gocompat."));
+
     @Test
-    void aClauseForEveryFailureCatchesThrowable() throws IOException {
+    void onlyTheListedClassesCatchThrowable() throws IOException {
+        List<String> catching = new ArrayList<>();
+        for (Path path : SourceFile.paths("main", below -> !below.startsWith("itests/"))) {
+            if (THROWABLE.matcher(Files.readString(path)).find()) {
+                catching.add(path.getName(path.getNameCount() - 2) + "/" + InternalUses.className(path));
+            }
+        }
+        assertThat(catching)
+                .as("the classes that catch Throwable; use SafeCaller, or list the class with its reason")
+                .containsExactlyInAnyOrderElementsOf(ALLOWED.keySet());
+    }
+
+    /** Such a clause misses the checked exceptions that Kotlin throws, and would evade the list. */
+    @Test
+    void noClauseCatchesAllUncheckedExceptionsInItsPlace() throws IOException {
         var sources = SourceFile.paths("main", path -> path.startsWith("bundles/"));
         assertThat(sources).isNotEmpty();
         List<Path> incomplete = new ArrayList<>();
@@ -26,7 +57,7 @@ final class CatchClausesTest {
             }
         }
         assertThat(incomplete)
-                .as("the sources that must catch Throwable instead of RuntimeException and Error")
+                .as("the sources that must use SafeCaller instead of catching RuntimeException and Error")
                 .isEmpty();
     }
 }
