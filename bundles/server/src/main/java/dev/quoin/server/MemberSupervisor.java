@@ -286,7 +286,9 @@ final class MemberSupervisor {
             if (dependencies.logs().exists(startOptions.directory().wal())) {
                 step("reading the data directory");
             } else {
-                step(ProbeHandler.SEARCHING);
+                boolean searches =
+                        found != null || dependencies.discovery().joinSettings().isSet();
+                step(searches ? ProbeHandler.SEARCHING : "bootstrapping the cluster, or joining it");
                 status.identified(status.release(), "");
             }
             KeptIndex kept = new KeptIndex(dependencies.keyValues(), startOptions.directory(), dependencies.disk());

@@ -160,8 +160,8 @@ final class ConfigFile {
             }
             return elements.isEmpty() ? null : elements;
         }
-        // The one list that is separated by commas in files too.
-        if (!flag.name().equals("host-whitelist")) {
+        // The lists that may be separated by commas in files too.
+        if (!List.of("host-whitelist", "members").contains(flag.name())) {
             throw mismatch(flag.key(), typeOf(node), "[]string");
         }
         return text(flag, node).isEmpty() ? null : flag.parse(text(flag, node));

@@ -254,7 +254,7 @@ class MemberListScenariosTest {
                 .build();
         this.<DeleteRangeResponse>call(reply -> first().keyValues().deleteRange(Caller.LOCAL, deletion, reply))
                 .join();
-        copies.pass(5_000);
+        copies.pass(10_000);
         assertThat(put("more")).isCompleted();
     }
 

@@ -37,6 +37,9 @@ public final class HeapLimit {
 
     static final int ALARM_BYTES = 64;
 
+    /** The {@link #usedShare} from which the limit is {@link #nearlyReached}. */
+    public static final double NEARLY_REACHED = 7 / 8.0;
+
     /**
      * The reserve for a tombstone's record is at most this many times its heap in the index. That is 360 bytes, so that no state
      * counts for more than it did in release 1.0.0.
@@ -170,7 +173,7 @@ public final class HeapLimit {
 
     /** Whether the state is within an eighth of its limit, or beyond it. A write that is {@link Verdict#FULL} implies this. */
     public boolean nearlyReached() {
-        boolean near = usedBytes() >= limitBytes - limitBytes / 8;
+        boolean near = usedShare() >= NEARLY_REACHED;
         if (!near) {
             reached = false;
         }

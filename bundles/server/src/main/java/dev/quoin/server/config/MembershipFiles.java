@@ -21,8 +21,8 @@ public final class MembershipFiles {
     public static final String LEFT = "left";
 
     private static final String NEW_ID = "new-id";
-    private static final String FOUNDERS = "founders";
-    private static final String JOINING = "joining";
+    static final String FOUNDERS = "founders";
+    static final String JOINING = "joining";
     private static final String DEPARTURE = "departure";
 
     private final TextFiles files;

@@ -126,7 +126,8 @@ public final class StateFile {
 
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
-        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED)) {
+        for (String name : List.of(
+                STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED, MembershipFiles.FOUNDERS, MembershipFiles.JOINING)) {
             files.set(name, null);
         }
     }

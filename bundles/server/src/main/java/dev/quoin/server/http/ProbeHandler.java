@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class ProbeHandler {
 
     /** The beginning of the step in which a member without data waits for the others. */
-    public static final String SEARCHING = "bootstrapping the cluster, or joining it";
+    public static final String SEARCHING = "looking for its cluster";
 
     private static final String MEMBERSHIP = "membership";
     private static final String BUNDLES = "bundles";

@@ -34,6 +34,16 @@ class ForcedClusterTest {
     }
 
     @Test
+    void promotesALearnerBeforeItRemovesTheLastVoter() throws Exception {
+        ConfState start = ConfState.of(List.of(2L), List.of(1L));
+        ForcedCluster forced = ForcedCluster.of(
+                1, start, new HardState(2, 0, 5), List.of(), Removal.REPLACED, new RaftCores(), new ForgetfulLog());
+        assertThat(RepairedMembership.logged(start, forced.entries(), 6, new RaftCores())
+                        .voters())
+                .containsExactly(1L, 2L);
+    }
+
+    @Test
     void addsAnUnlistedMemberBeforeItRemovesTheLastVoter() throws Exception {
         ConfState start = ConfState.of(List.of(2L), List.of());
         ForcedCluster forced = ForcedCluster.of(

@@ -41,6 +41,24 @@ class ProbeHandlerTest {
     }
 
     @Test
+    void aMemberThatLooksAfterItsMembershipIsReadyOnlyWhileItsVoteCounts() {
+        member.membership = Optional.of("it has moved");
+        assertThat(ask("/readyz")).startsWith("503 ").contains("[-]membership failed: it has moved\n");
+        assertThat(page.readiness()).isCompletedWithValue("it has moved");
+        assertThat(ask("/livez")).isEqualTo("200 ok\n");
+
+        member.membership = Optional.of("");
+        assertThat(page.readiness()).isCompletedWithValue("");
+    }
+
+    @Test
+    void aStoreThatIsNotCompactedShowsOnlyInTheVerboseAnswer() {
+        member.growth = "half full";
+        assertThat(ask("/readyz")).isEqualTo("200 ok\n");
+        assertThat(ask("/readyz?verbose")).startsWith("200 ").contains("[!]compaction warning: half full\n");
+    }
+
+    @Test
     void namesABadSettingWithoutFailing() {
         settings = List.of("dev.quoin.member: nmae: unknown key");
         assertThat(ask("/readyz"))

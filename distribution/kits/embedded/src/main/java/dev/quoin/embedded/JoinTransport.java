@@ -5,6 +5,7 @@ import dev.quoin.client.ClientBuilder;
 import dev.quoin.embedded.runtime.OwnThread;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -80,7 +81,8 @@ final class JoinTransport implements BiFunction<List<String>, byte[], Completabl
         return Stream.of(
                         ClusterGrpc.getServiceDescriptor(),
                         MaintenanceGrpc.getServiceDescriptor(),
-                        KVGrpc.getServiceDescriptor())
+                        KVGrpc.getServiceDescriptor(),
+                        LeaseGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(method -> method.getFullMethodName().equals(name))
                 .findFirst()

@@ -1,9 +1,15 @@
 package dev.quoin.server.service.kv;
 
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.Caller;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.service.MemberContext;
@@ -27,12 +33,18 @@ public final class StoreGrowth {
     /** The margin keeps the alarm from returning with the next write. */
     private static final double ROOM_SHARE = 0.95;
 
+    /** The runs for which a compaction gets to free the space. */
+    private static final int COMPACTION_RUNS = 3;
+
+    private static final ByteString OWN_KEY = ByteString.copyFromUtf8("_quoin/compaction");
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final MemberContext member;
     private final RequestPipeline pipeline;
     private final AutoCompaction compaction;
     private final AtomicInteger pending = new AtomicInteger();
+    private int fullRuns;
+    private volatile long ownRevision;
     private long compactRevision;
     private long compactedAt;
     private long warnedAt;
@@ -53,30 +65,73 @@ public final class StoreGrowth {
 
     void run() {
         warnUnlessCompacted();
-        List<AlarmMember> alarms = member.alarms().get(AlarmType.NOSPACE).stream()
-                .filter(this::isResponsibleFor)
-                .toList();
+        List<AlarmMember> alarms = member.alarms().get(AlarmType.NOSPACE);
         if (alarms.isEmpty() || pending.get() > 0) {
+            fullRuns = 0;
             return;
         }
-        long revision = member.keyValues().revision();
-        if (compaction.isAuto() && revision > compactRevision) {
-            LOG.atWarn().addKeyValue("revision", revision).log("the store is full; compacting all of its history");
-            pipeline.proposals()
-                    .propose(
-                            InternalRaftRequest.newBuilder()
-                                    .setCompaction(
-                                            CompactionRequest.newBuilder().setRevision(revision)),
-                            counted());
+        if (compaction.isAuto() && member.loop().leading()) {
+            dropHistory(alarms);
         }
         for (AlarmMember alarm : alarms) {
-            if (member.options().isListed()
+            if (isResponsibleFor(alarm)
+                    && member.options().isListed()
                     && !member.alarms().temporary(alarm)
                     && member.quota().usedShare() < ROOM_SHARE) {
                 LOG.info("the store is below its quota again; disarming alarm NOSPACE");
                 pipeline.noSpace().disarm(alarm.getMemberID(), counted());
             }
         }
+    }
+
+    private void dropHistory(List<AlarmMember> alarms) {
+        long revision = member.keyValues().revision();
+        if (revision > compactRevision) {
+            fullRuns = 0;
+            LOG.atWarn().addKeyValue("revision", revision).log("the store is full; compacting all of its history");
+            propose(entry().setCompaction(CompactionRequest.newBuilder().setRevision(revision)), counted());
+        } else if (++fullRuns >= COMPACTION_RUNS
+                && revision != ownRevision
+                && usedShare() >= HeapLimit.NEARLY_REACHED) {
+            fullRuns = 0;
+            addRevision(alarms);
+        }
+    }
+
+    /**
+     * As in etcd, a compaction keeps the deletions of its own revision, so the keys of the last deletion still take their room in the index.
+     * No client can add the revision that frees them while the alarm refuses puts. The next write that does not fit raises the alarm again.
+     */
+    private void addRevision(List<AlarmMember> alarms) {
+        for (AlarmMember alarm : alarms) {
+            propose(
+                    entry().setAlarm(AlarmRequest.newBuilder()
+                            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                            .setAlarm(AlarmType.NOSPACE)
+                            .setMemberID(alarm.getMemberID())),
+                    counted());
+        }
+        propose(entry().setPut(PutRequest.newBuilder().setKey(OWN_KEY)), counted());
+        Proposals.Completion done = counted();
+        propose(entry().setDeleteRange(DeleteRangeRequest.newBuilder().setKey(OWN_KEY)), outcome -> {
+            if (outcome.response() instanceof DeleteRangeResponse deleted && deleted.getDeleted() > 0) {
+                ownRevision = deleted.getHeader().getRevision();
+            }
+            done.complete(outcome);
+        });
+    }
+
+    private InternalRaftRequest.Builder entry() {
+        return pipeline.guard().entry(Caller.LOCAL);
+    }
+
+    private void propose(InternalRaftRequest.Builder entry, Proposals.Completion completion) {
+        pipeline.proposals().proposeAsLeader(member.loop().term(), entry, completion);
+    }
+
+    private double usedShare() {
+        HeapLimit heap = member.quota().heapLimit();
+        return Math.max(member.quota().usedShare(), heap == null ? 0 : heap.usedShare());
     }
 
     /** The leader stands in for a member that is down or removed. */
@@ -100,8 +155,7 @@ public final class StoreGrowth {
         boolean neglected = !compaction.isOn()
                 && compactRevision < member.keyValues().revision()
                 && (compactRevision <= 0 || now - compactedAt >= HOUR_NANOS);
-        HeapLimit heap = member.quota().heapLimit();
-        double share = neglected ? Math.max(member.quota().usedShare(), heap == null ? 0 : heap.usedShare()) : 0;
+        double share = neglected ? usedShare() : 0;
         warning = share < WARNING_SHARE
                 ? ""
                 : "the store is " + Math.round(100 * share)

@@ -4,11 +4,13 @@ import static dev.quoin.embedded.Host.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.LoopbackCertificate;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real members with one list. {@code MemberListSimulationTest} has the faults. */
 @Tag("ci")
-class MemberListTest extends ClusterFixture {
+class ListedMembersTest extends ClusterFixture {
     private final Map<String, String> urls = new TreeMap<>();
 
     private MemberBuilder copy(String name) {
@@ -128,6 +130,31 @@ class MemberListTest extends ClusterFixture {
         }
         awaitLog("alarm disarmed");
         Await.until("a put", put::get);
+    }
+
+    @Test
+    @Tag("long")
+    void aFullKeyIndexIsFreedByOneDeletion() throws Exception {
+        urls.put("a", Host.freeUrl());
+        EmbeddedMember member = ready(copy("a").heapBytes(64L << 20));
+        Client client = member.client();
+        AtomicInteger count = new AtomicInteger();
+        Supplier<Boolean> put = () -> client.put("k" + count.incrementAndGet() + "x".repeat(20_000), "")
+                .handle((done, failure) -> failure == null)
+                .join();
+        while (put.get()) {
+            assertThat(count).hasValueLessThan(10_000);
+        }
+        Await.until("the member's own revision", () -> Host.metric(member, "etcd_mvcc_delete_total") > 0);
+        assertThat(put.get()).isFalse();
+
+        await(client.delete(DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setRangeEnd(ByteString.copyFromUtf8("l"))
+                .build()));
+        Await.until("a put", put::get);
+        assertThat(Host.metric(member, "quoin_key_index_bytes"))
+                .isLessThan(Host.metric(member, "quoin_key_index_limit_bytes"));
     }
 
     @Test

@@ -1,0 +1,44 @@
+package dev.quoin.server.membership;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeerStateTest {
+    private static final ClusterMember SELF = new ClusterMember(-2, List.of("http://a:2380"), false, "a", List.of());
+    private static final PeerState STATE = new PeerState(
+            SELF, "t", PeerState.Phase.ADMITTING, 5, 6, "3.5.0", -2, List.of(), List.of(), Removal.REPLACED);
+
+    @Test
+    void hasTheFormThatOtherReleasesRead() {
+        String json = """
+        {"self":{"id":-2,"peerUrls":["http://a:2380"],"learner":false,"name":"a","clientUrls":[]},"token":"t","phase":"ADMITTING",\
+        "process":5,"clusterId":6,"clusterVersion":"3.5.0","leader":-2,"members":[],"founders":[],"removal":"REPLACED"}""";
+        assertThat(STATE.json()).isEqualTo(json);
+        assertThat(PeerState.parse(
+                        json.replace("\"token\"", "\"later\":1,\"token\"").getBytes(UTF_8)))
+                .contains(STATE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{}", "null", "[]", "ok", "{\"phase\":\"EMPTY\"}"})
+    void anotherServersPageDoesNotSayThatThereIsNoData(String body) {
+        assertThat(PeerState.parse(body.getBytes(UTF_8))).isEmpty();
+    }
+
+    @Seeded
+    void aDamagedStateIsReadWholeOrRefused(long seed) {
+        Random random = new Random(seed);
+        for (int round = 0; round < 50; round++) {
+            PeerState.parse(Fuzz.mutate(random, STATE.json().getBytes(UTF_8)))
+                    .ifPresent(read -> assertThat(read).hasNoNullFieldsOrProperties());
+        }
+    }
+}
