@@ -25,6 +25,13 @@
       <artifactId>client</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- At run time, the client's jar has the packages that the starter uses. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Named here, so that it wins over an older version that another library of the application brings. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -95,6 +102,13 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- An application does not have it. -->
+          <classpathDependencyExcludes>dev.quoin:gocompat</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>

@@ -1,14 +1,12 @@
 package dev.quoin.spring;
 
 import dev.quoin.client.Client;
-import dev.quoin.client.Keys;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
-import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
-import io.grpc.CallOptions;
-import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,28 +19,17 @@ import org.springframework.context.annotation.Configuration;
 final class ClusterHealth {
     private static final String ENABLED =
             "${management.health.quoin.enabled:${management.health.defaults.enabled:true}}";
-    private static final long TIMEOUT_SECONDS = 3;
 
     private ClusterHealth() {}
 
-    /** Makes the linearizable read of {@code etcdctl endpoint health}, and returns the error if it fails. */
-    private static Map<String, String> problems(Client client) {
-        try {
-            client.call(
-                            KVGrpc.getRangeMethod(),
-                            RangeRequest.newBuilder()
-                                    .setKey(Keys.of("health"))
-                                    .setCountOnly(true)
-                                    .build(),
-                            CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                    .join();
-            return Map.of();
-        } catch (CompletionException e) {
-            Status status = Status.fromThrowable(e);
-            return status.getCode() == Status.Code.PERMISSION_DENIED
-                    ? Map.of()
-                    : Map.of("error", status.getCode() + ": " + status.getDescription());
-        }
+    private static Map<String, String> problems(Client client, ObjectProvider<LocalMembers> members) {
+        List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
+        members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
+        checks.add(Checks.read(client));
+        checks.add(Checks.alarms(client, "CORRUPT", "NOSPACE"));
+        return Checks.firstProblem(checks)
+                .map(problem -> Map.of("error", problem))
+                .orElse(Map.of());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -51,9 +38,9 @@ final class ClusterHealth {
     @ConditionalOnExpression(ENABLED)
     static class Boot3 {
         @Bean
-        HealthIndicator quoinHealthIndicator(Client client) {
+        HealthIndicator quoinHealthIndicator(Client client, ObjectProvider<LocalMembers> members) {
             return () -> {
-                Map<String, String> problems = problems(client);
+                Map<String, String> problems = problems(client, members);
                 return Health.status(problems.isEmpty() ? "UP" : "DOWN")
                         .withDetails(problems)
                         .build();
@@ -67,9 +54,10 @@ final class ClusterHealth {
     @ConditionalOnExpression(ENABLED)
     static class Boot4 {
         @Bean
-        org.springframework.boot.health.contributor.HealthIndicator quoinHealthIndicator(Client client) {
+        org.springframework.boot.health.contributor.HealthIndicator quoinHealthIndicator(
+                Client client, ObjectProvider<LocalMembers> members) {
             return () -> {
-                Map<String, String> problems = problems(client);
+                Map<String, String> problems = problems(client, members);
                 return org.springframework.boot.health.contributor.Health.status(problems.isEmpty() ? "UP" : "DOWN")
                         .withDetails(problems)
                         .build();

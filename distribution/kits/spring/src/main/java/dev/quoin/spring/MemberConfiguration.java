@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.client.Client;
 import dev.quoin.embedded.EmbeddedMember;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -14,13 +16,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** The embedded member and its client. Spring destroys a bean before those that it depends on, so the member stops last. */
 @Configuration(proxyBeanMethods = false)
@@ -34,22 +35,24 @@ class MemberConfiguration {
     @Lazy(false)
     @ConditionalOnMissingBean
     @ConditionalOnProperty("quoin.member.data-directory")
+    @Conditional(Copy.MayBeMember.class)
     EmbeddedMember quoinMember(
             QuoinProperties properties,
             ClientSettings client,
             ObjectProvider<SslBundles> bundles,
-            ApplicationContext context)
+            Environment environment)
             throws InterruptedException {
-        if (!properties.endpoints().isEmpty()) {
+        Optional<Copy> copy = Copy.of(environment);
+        if (copy.isEmpty() && !properties.endpoints().isEmpty()) {
             throw Property.invalid(
                     "endpoints",
                     properties.endpoints(),
                     "it cannot be combined with an embedded member;"
-                            + " use quoin.member.join, or set quoin.member.enabled=false");
+                            + " use quoin.members or quoin.member.join, or set quoin.member.enabled=false");
         }
         // A wrong property of the client must fail the start before the member joins a cluster.
         client.applyTo(Client.builder());
-        MemberSettings settings = new MemberSettings(requireNonNull(properties.member()), bundles::getObject);
+        MemberSettings settings = new MemberSettings(requireNonNull(properties.member()), copy, bundles::getObject);
         EmbeddedMember member;
         try {
             member = settings.builder().client(client::applyTo).start();
@@ -57,8 +60,6 @@ class MemberConfiguration {
             throw settings.failure(e);
         }
         awaitReady(member, settings);
-        var unused = member.failure()
-                .thenAccept(cause -> AvailabilityChangeEvent.publish(context, cause, LivenessState.BROKEN));
         return member;
     }
 
@@ -67,7 +68,8 @@ class MemberConfiguration {
             member.ready().get(settings.member().startTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             // The copies that the quorum needs may only be started after this one.
-            LOG.warn("the embedded member is not ready after quoin.member.start-timeout; requests fail until it is");
+            LOG.warn(
+                    "the embedded member is not ready after quoin.member.start-timeout; the application starts, and requests fail until it is");
         } catch (ExecutionException e) {
             member.close();
             throw settings.failure(requireNonNull(e.getCause()));
@@ -75,6 +77,12 @@ class MemberConfiguration {
             member.close();
             throw e;
         }
+    }
+
+    @Bean
+    @ConditionalOnBean(EmbeddedMember.class)
+    LocalMembers quoinLocalMembers(List<EmbeddedMember> members) {
+        return new LocalMembers(members);
     }
 
     /** The member closes its client. */

@@ -5,7 +5,7 @@ import dev.quoin.embedded.MemberBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Applies the properties {@code quoin.member.*}. */
-record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundles) {
+record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Supplier<SslBundles> bundles) {
     /** The words by which the member's errors refer to each property. */
     private static final Map<String, String> MENTIONS = Map.of(
             "name", "--name|local name",
@@ -38,6 +38,10 @@ record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundle
                 .replace(member.replace())
                 .membershipClient(Property.credentials("member.join-", member.joinUsername(), member.joinPassword()));
         Property.apply("member.name", member.name(), builder::name);
+        copy.ifPresent(listed -> builder.name(listed.name())
+                .members(listed.list().peerUrls().entrySet().stream()
+                        .map(entry -> entry.getKey() + "=" + entry.getValue())
+                        .toArray(String[]::new)));
         Property.apply(
                 "member.client-urls", member.clientUrls(), urls -> builder.clientUrls(urls.toArray(String[]::new)));
         Property.apply("member.peer-urls", member.peerUrls(), urls -> builder.peerUrls(urls.toArray(String[]::new)));
@@ -61,9 +65,9 @@ record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundle
         return builder;
     }
 
-    private static void requireHttps(String name, List<String> urls, QuoinProperties.Ssl ssl) {
-        if (!Objects.requireNonNullElse(ssl.bundle(), "").isEmpty()
-                && urls.stream().noneMatch(url -> url.startsWith("https:"))) {
+    private void requireHttps(String name, List<String> urls, QuoinProperties.Ssl ssl) {
+        boolean fromList = copy.isPresent() && urls.isEmpty();
+        if (ssl.hasBundle() && !fromList && urls.stream().noneMatch(url -> url.startsWith("https:"))) {
             throw Property.invalid(name, urls, "a port with an SSL bundle needs an https URL");
         }
     }
@@ -88,6 +92,7 @@ record MemberSettings(QuoinProperties.Member member, Supplier<SslBundles> bundle
                 .filter(reason::contains)
                 .forEach(flag -> names.add("flags." + flag));
         return new IllegalStateException("the embedded member cannot start: " + reason + ". Check quoin.member."
-                + (names.isEmpty() ? "*" : String.join(", quoin.member.", names)));
+                + (names.isEmpty() ? "*" : String.join(", quoin.member.", names))
+                + (copy.isPresent() ? " and quoin.members" : ""));
     }
 }

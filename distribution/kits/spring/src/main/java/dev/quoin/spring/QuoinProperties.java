@@ -14,7 +14,8 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties {@code quoin.*}.
  *
- * @param endpoints Client URLs of a remote cluster. Without an embedded member, the default is http://localhost:2379.
+ * @param members Members of the application's own cluster, each as name=peerURL. A copy whose name is not listed is only a client.
+ * @param endpoints Client URLs of a remote cluster, for a copy without a member. The default is those of quoin.members, or else http://localhost:2379.
  * @param username User with which the client logs in.
  * @param password Password of the user.
  * @param tokenFile File with a bearer token, in place of a user. It is read again when the token expires.
@@ -24,6 +25,7 @@ import org.springframework.util.unit.DataSize;
  */
 @ConfigurationProperties(prefix = "quoin", ignoreUnknownFields = false)
 record QuoinProperties(
+        @DefaultValue List<String> members,
         @DefaultValue List<String> endpoints,
         @Nullable String username,
         @Nullable String password,
@@ -33,6 +35,7 @@ record QuoinProperties(
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration failoverTimeout,
         @DefaultValue Ssl ssl,
         @DefaultValue Locks lock,
+        @DefaultValue Readiness readiness,
         @Nullable Member member) {
 
     /**
@@ -40,7 +43,18 @@ record QuoinProperties(
      *
      * @param bundle Name of the SSL bundle with the certificate to present and the authorities to trust.
      */
-    record Ssl(@Nullable String bundle) {}
+    record Ssl(@Nullable String bundle) {
+        boolean hasBundle() {
+            return bundle != null && !bundle.isEmpty();
+        }
+    }
+
+    /**
+     * The settings of the application's readiness state.
+     *
+     * @param enabled Whether an application with an embedded member or with quoin.members is ready only while Quoin is.
+     */
+    record Readiness(@DefaultValue("true") boolean enabled) {}
 
     /**
      * The settings of the lock registry.
@@ -58,19 +72,19 @@ record QuoinProperties(
      * The settings of the embedded member.
      *
      * @param enabled Whether to run the embedded member that the other properties describe.
-     * @param name Name of the member, which must be unique in its cluster.
+     * @param name Name of the member, which must be unique in its cluster. With quoin.members, the default is the host name.
      * @param dataDirectory Directory of the member's data. It is required.
      * @param clientUrls URLs on which the member listens for clients, and which it advertises.
      * @param peerUrls URLs on which the member listens for other members, and which it advertises.
      * @param initialCluster Members of a new cluster, each as name=peerURL.
      * @param join Client URLs of the running cluster that a member without data joins.
-     * @param replace Whether a joining member first removes the member of its name, if that one is down.
+     * @param replace Whether a joining member first removes the member of its name, if that one is down, and whether a member that has left joins again.
      * @param joinUsername User with the root role, for joining and leaving. The default is the client's user.
      * @param joinPassword Password of that user.
      * @param heap The member's share of the heap. The default is a quarter.
      * @param features Features to install, in place of the feature quoin.
      * @param flags Further flags of etcd, by their names without the leading dashes.
-     * @param startTimeout How long the application's start waits for the member to be ready. It then continues without it.
+     * @param startTimeout How long the application's start waits for the member to be ready. It then continues, but is not ready before the member is.
      */
     record Member(
             @DefaultValue("true") boolean enabled,
@@ -91,7 +105,16 @@ record QuoinProperties(
             Duration startTimeout,
 
             @DefaultValue Ssl ssl,
-            @DefaultValue Ssl peerSsl) {}
+            @DefaultValue Ssl peerSsl) {
+
+        /** Whether the client port has a certificate. */
+        boolean hasCertificate() {
+            return ssl.hasBundle()
+                    || flags.entrySet().stream()
+                            .anyMatch(flag -> (flag.getKey() + "=" + flag.getValue())
+                                    .matches("cert[-.]file=.+|auto[-.]tls=true"));
+        }
+    }
 
     /** Leaves out the values, which include passwords. */
     @Override

@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.LoopbackCertificate;
 import dev.quoin.itests.support.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -64,13 +66,61 @@ class StarterTest {
             member.data-directory=DIR member.flags.no.such=1  | quoin.member.flags.no-such
             """)
     void aWrongPropertyFailsTheStartWithItsName(String properties, String name) {
-        runner.withPropertyValues(Stream.of(properties.split(" ", -1))
-                        .map(pair -> "quoin." + pair.replace("DIR", directory.toString()))
-                        .toArray(String[]::new))
+        runner.withPropertyValues(quoin(properties))
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasStackTraceContaining(name)
                         .hasMessageNotContaining("ripe-plum"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            members=a                                                      | 'quoin.members with value'
+            member.name=a                                                  | quoin.member.data-directory
+            member.name=A                                                  | Make the names equal
+            member.name=localhost                                          | Make the names equal
+            member.name=copy${unset}                                       | its placeholder
+            member.data-directory=DIR                                      | holds a member
+            member.join=http://127.0.0.1:1                                 | quoin.member.join
+            member.initial-cluster=a=http://127.0.0.1:2                    | quoin.member.initial-cluster
+            member.flags.name=a                                            | quoin.member.flags.name
+            member.peer-ssl.bundle=peers                                   | must begin with https
+            member.name=a ssl.bundle=clients                               | quoin.member.ssl.bundle
+            member.name=a member.data-directory=DIR member.flags.force-new-cluster=true | quoin.member.flags.force-new-cluster
+            """)
+    void whatContradictsTheListFailsEvenALazyStart(String properties, String words) throws IOException {
+        Files.createDirectory(directory.resolve("member"));
+        runner.withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withPropertyValues("HOSTNAME=b", "quoin.members=a=http://localhost:" + Ports.freeWithPortBelow())
+                .withPropertyValues(quoin(properties))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(words));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            member.name=b                                  | http://127.0.0.1
+            member.name=127                                | http://127.0.0.1
+            member.enabled=false                           | http://127.0.0.1
+            member.name=b member.flags.cert-file=a.crt     | https://127.0.0.1
+            member.name=b endpoints=http://localhost:PORT  | http://localhost
+            """)
+    void aCopyWithoutAMemberIsAClientOfTheListedOnes(String properties, String host) {
+        int port = Ports.freeWithPortBelow() - 1;
+        runner.withPropertyValues("HOSTNAME=a", "quoin.members[0]=a=http://127.0.0.1:" + (port + 1))
+                .withPropertyValues(quoin("readiness.enabled=false member.data-directory=DIR "
+                        + properties.replace("PORT", Integer.toString(port))))
+                .run(context -> {
+                    assertThat(context).doesNotHaveBean(EmbeddedMember.class);
+                    assertThat(context.getBean(Client.class).endpoints()).containsExactly(host + ":" + port);
+                });
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private String[] quoin(String properties) {
+        return Stream.of(properties.split(" ", -1))
+                .map(pair -> "quoin." + pair.replace("DIR", directory.toString()))
+                .toArray(String[]::new);
     }
 
     @Test

@@ -1,0 +1,171 @@
+package dev.quoin.spring;
+
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.net.EtcdUrls;
+import dev.quoin.gocompat.net.MemberList;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** This copy of an application that has {@code quoin.members}. It is a member if the list has its name, and otherwise only a client. */
+record Copy(MemberList list, String name) {
+    private static final Logger LOG = LoggerFactory.getLogger(Copy.class);
+
+    /** Matches if there is a list. */
+    static final class HasList implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return of(context.getEnvironment()).isPresent();
+        }
+    }
+
+    /** Matches unless there is a list that lacks this copy. */
+    static final class MayBeMember implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return of(context.getEnvironment()).map(Copy::isListed).orElse(true);
+        }
+    }
+
+    /** Returns empty without a list. It reads the environment, because conditions run before the properties are bound. */
+    static Optional<Copy> of(Environment environment) {
+        Binder binder = Binder.get(environment);
+        String text = String.join(
+                ",", binder.bind("quoin.members", Bindable.listOf(String.class)).orElse(List.of()));
+        MemberList list;
+        try {
+            list = MemberList.parse(text);
+        } catch (FlagValueException e) {
+            throw Property.invalid("members", text, String.valueOf(e.getMessage()));
+        }
+        if (list.isEmpty()) {
+            return Optional.empty();
+        }
+        String name = binder.bind("quoin.member.name", String.class).orElse("").strip();
+        if (name.contains("${")) {
+            throw Property.invalid("member.name", name, "set the property that its placeholder names");
+        }
+        if (name.isEmpty()) {
+            String host = hostName(environment);
+            name = list.peerUrls().containsKey(host) ? host : withoutDomain(host);
+        }
+        return Optional.of(new Copy(list, name));
+    }
+
+    /** A container has the variable. The JDK tells the name only if it resolves. */
+    private static String hostName(Environment environment) {
+        String variable = environment.getProperty("HOSTNAME", "");
+        try {
+            return variable.isEmpty() ? InetAddress.getLocalHost().getHostName() : variable;
+        } catch (UnknownHostException e) {
+            throw Property.invalid("member.name", "", "set it, since the host's name is unknown: " + e.getMessage());
+        }
+    }
+
+    private static String withoutDomain(String host) {
+        return host.matches("[0-9.]+") ? host : host.replaceFirst("\\..*", "");
+    }
+
+    boolean isListed() {
+        return list.peerUrls().containsKey(name);
+    }
+
+    /** Returns the client URLs that the members have by default. */
+    List<String> clientUrls(boolean tls) {
+        return list.peerUrls().values().stream()
+                .map(url -> MemberList.clientUrl(url, tls))
+                .toList();
+    }
+
+    /** Refuses what contradicts the list. Clients do so too, so that a rolling update stops before it reaches a member. */
+    void check(QuoinProperties properties) {
+        QuoinProperties.Member member = properties.member();
+        if (member != null && !member.enabled()) {
+            return;
+        }
+        if (member != null) {
+            refuseOtherSources(member);
+            refuseUnusedBundles(member, properties.ssl());
+        }
+        if (!isListed()) {
+            refuseSimilarName();
+            if (member != null) {
+                refuseMemberData(member);
+            }
+            LOG.info(
+                    "this copy is only a client: its name is {}, and quoin.members lists {}",
+                    name,
+                    list.peerUrls().keySet());
+        }
+    }
+
+    private static void refuseOtherSources(QuoinProperties.Member member) {
+        String reason = "remove it, since quoin.members both bootstraps the cluster and joins it";
+        if (!member.join().isEmpty()) {
+            throw Property.invalid("member.join", member.join(), reason);
+        }
+        if (!member.initialCluster().isEmpty()) {
+            throw Property.invalid("member.initial-cluster", member.initialCluster(), reason);
+        }
+        member.flags().forEach((flag, value) -> {
+            if (Set.of("name", "members", "data-dir").contains(flag.replace('.', '-'))) {
+                throw Property.invalid(
+                        "member.flags." + flag,
+                        value,
+                        "use quoin.members, quoin.member.name and quoin.member.data-directory in place of their flags");
+            }
+        });
+    }
+
+    private void refuseUnusedBundles(QuoinProperties.Member member, QuoinProperties.Ssl client) {
+        if (list.peerUrls().values().stream().anyMatch(url -> url.startsWith("https:"))) {
+            return;
+        }
+        if (member.peerSsl().hasBundle()) {
+            throw Property.invalid(
+                    "members", list.peerUrls(), "with quoin.member.peer-ssl.bundle the URLs must begin with https");
+        }
+        if (isListed() && client.hasBundle() && !member.hasCertificate()) {
+            throw Property.invalid(
+                    "ssl.bundle", client.bundle(), "the member has no TLS; set quoin.member.ssl.bundle too");
+        }
+    }
+
+    private void refuseSimilarName() {
+        String own = withoutDomain(name);
+        list.peerUrls().forEach((listed, url) -> {
+            if (name.equalsIgnoreCase(listed) || own.equalsIgnoreCase(withoutDomain(EtcdUrls.host(url)))) {
+                throw Property.invalid(
+                        "member.name",
+                        name,
+                        "quoin.members lacks this name, but has " + listed + "=" + url
+                                + ". Make the names equal, or set quoin.member.enabled=false if this copy is only a client");
+            }
+        });
+    }
+
+    /** A member that came back as a client would be ready without its vote. */
+    private void refuseMemberData(QuoinProperties.Member member) {
+        String directory = member.dataDirectory();
+        if (directory != null && !directory.isBlank() && Files.isDirectory(Path.of(directory, "member"))) {
+            throw Property.invalid(
+                    "member.name",
+                    name,
+                    "quoin.members lists only " + list.peerUrls().keySet() + ", but " + directory
+                            + " holds a member's data. Correct the name or the list. To make this copy a client,"
+                            + " remove its member from the cluster, and then delete that directory");
+        }
+    }
+}

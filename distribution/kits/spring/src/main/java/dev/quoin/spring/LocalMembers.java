@@ -1,0 +1,35 @@
+package dev.quoin.spring;
+
+import dev.quoin.embedded.EmbeddedMember;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The application's member beans, usually one. Its methods name no type of quoin-embedded, which their callers may lack. */
+final class LocalMembers {
+    private static final String SILENT = "the embedded member has not answered within " + Checks.TIMEOUT_SECONDS
+            + " s; check that a majority of its cluster runs and can be reached";
+
+    private final List<EmbeddedMember> members;
+
+    LocalMembers(List<EmbeddedMember> members) {
+        this.members = members;
+    }
+
+    /** Starts one of the {@link Checks} for each member. */
+    List<CompletableFuture<Optional<String>>> checkReadiness() {
+        return members.stream()
+                .map(member -> member.checkReadiness()
+                        .completeOnTimeout(Optional.of(SILENT), Checks.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                .toList();
+    }
+
+    /** Calls the listener when a member fails, or at once if one has. */
+    void onFailure(Consumer<Throwable> listener) {
+        for (EmbeddedMember member : members) {
+            var unused = member.failure().thenAccept(listener);
+        }
+    }
+}
