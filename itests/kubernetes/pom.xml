@@ -141,6 +141,8 @@
                 <JAVA_HOME>${java.home}</JAVA_HOME>
                 <QUOIN_DISTRIBUTION>${quoin.home}</QUOIN_DISTRIBUTION>
                 <QUOIN_IMAGE>${project.build.directory}/quoin-image.tar</QUOIN_IMAGE>
+                <COUNTER_IMAGE>${project.build.directory}/counter-image.tar</COUNTER_IMAGE>
+                <MAVEN_REPOSITORY>${settings.localRepository}</MAVEN_REPOSITORY>
               </environmentVariables>
             </configuration>
           </plugin>

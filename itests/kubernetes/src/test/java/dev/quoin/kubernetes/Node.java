@@ -49,6 +49,10 @@ final class Node {
         return ctr("images", "list", "-q").contains("registry.example/etcd:v" + version);
     }
 
+    static void importImage(String tarball) {
+        ctr("images", "import", tarball);
+    }
+
     /** Sends KILL, STOP or CONT to a pod's first container. The kubelet restarts one that was killed. */
     static void signal(Pod pod, String signal) {
         String id = pod.getStatus().getContainerStatuses().get(0).getContainerID();

@@ -34,18 +34,21 @@ final class EmbeddedInSpringTest {
     @TempDir
     Path directory;
 
-    private record Copy(int number, int httpPort, String clientUrl, String peerUrl) {
+    private record Copy(int number, int httpPort, int peerPort) {
+        String clientUrl() {
+            return "http://127.0.0.1:" + (peerPort - 1);
+        }
+
         String url(String path) {
             return "http://127.0.0.1:" + httpPort + path;
         }
     }
 
-    private final List<Copy> copies = Stream.of(1, 2, 3)
-            .map(number -> new Copy(
-                    number, Ports.free(), "http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free()))
+    private final List<Copy> copies = Stream.of(1, 2, 3, 4)
+            .map(number -> new Copy(number, Ports.free(), Ports.freeWithPortBelow()))
             .toList();
     private final Map<Copy, Program> running = new HashMap<>();
-    private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(3);
+    private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(4);
 
     /** The copies that are called. A caller holds its copy's monitor during a request. */
     private final Set<Copy> called = ConcurrentHashMap.newKeySet();
@@ -69,7 +72,7 @@ final class EmbeddedInSpringTest {
     }
 
     @Test
-    void theExampleGrowsToThreeCopiesAndReplacesALostOneWhileItsCounterStaysExact() throws IOException {
+    void theExampleRunsThreeMembersAndAClientAndReplacesALostMemberWhileItsCounterStaysExact() throws IOException {
         HostProject boot4 = HostProject.copy(EXAMPLE, directory.resolve("4"));
         boot4.maven("package");
         HostProject boot3 = HostProject.copy(EXAMPLE, directory.resolve("3"));
@@ -83,27 +86,31 @@ final class EmbeddedInSpringTest {
         for (Copy copy : copies) {
             var unused = callers.scheduleWithFixedDelay(() -> count(copy), 0, 200, TimeUnit.MILLISECONDS);
         }
-        String all = copies.stream().map(Copy::clientUrl).collect(Collectors.joining(","));
-        Copy founder = copies.get(0);
-        start(boot4, founder, "");
-        awaitCounting();
-        start(boot3, copies.get(1), all);
-        start(boot4, copies.get(2), all);
+        Copy first = copies.get(0);
+        start(boot4, first);
+        start(boot3, copies.get(1));
+        running.forEach((copy, program) -> {
+            program.await("its liveness", () -> Http.succeeds(copy.url("/actuator/health/liveness")));
+            assertThat(Http.tryGet(copy.url("/actuator/health/readiness")).orElseThrow())
+                    .contains("OUT_OF_SERVICE");
+        });
+        start(boot4, copies.get(2));
+        start(boot3, copies.get(3));
         awaitCounting();
 
-        stopCalling(founder);
-        running.remove(founder).kill();
+        stopCalling(first);
+        running.remove(first).kill();
         Program.output("rm", "-r", boot4.path("data/copy1"));
-        start(boot4, founder, all);
+        start(boot4, first);
         awaitCounting();
 
         copies.forEach(this::stopCalling);
-        long counter = Long.parseLong(Http.get(founder.url("/counter")));
+        long counter = Long.parseLong(Http.get(first.url("/counter")));
         assertThat(numbers).doesNotHaveDuplicates().allMatch(number -> number <= counter);
         assertThat(counter - numbers.size())
                 .as("numbers that went to failed requests: %s", failures)
                 .isBetween(0L, (long) failures.size());
-        assertThat(Http.send("POST", founder.clientUrl() + "/v3/cluster/member/list", "{}")
+        assertThat(Http.send("POST", first.clientUrl() + "/v3/cluster/member/list", "{}")
                         .body()
                         .split("\"name\"", -1))
                 .hasSize(4);
@@ -111,14 +118,17 @@ final class EmbeddedInSpringTest {
                 "The counter is " + counter + " after " + numbers.size() + " answers and these failures: " + failures);
 
         running.values().forEach(Program::stop);
-        assertThat(running.get(founder).wholeLog())
+        assertThat(running.get(first).wholeLog())
                 .as("the member's lines, in the layout of Spring Boot")
                 .containsPattern("INFO \\d+ --- .* local-member-id=")
                 .doesNotContain("{\"level\"", "still run");
         assertThat(directory).as("also the files of the killed copy").isDirectoryNotContaining("glob:**/quoin-*");
     }
 
-    private void start(HostProject example, Copy copy, String join) throws IOException {
+    private void start(HostProject example, Copy copy) throws IOException {
+        String members = copies.subList(0, 3).stream()
+                .map(member -> "copy" + member.number() + "=http://127.0.0.1:" + member.peerPort())
+                .collect(Collectors.joining(","));
         ProcessBuilder command = example.java(
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
@@ -128,9 +138,9 @@ final class EmbeddedInSpringTest {
                 "--copy=" + copy.number(),
                 "--server.port=" + copy.httpPort(),
                 "--management.endpoint.health.show-components=always",
-                "--quoin.member.client-urls=" + copy.clientUrl(),
-                "--quoin.member.peer-urls=" + copy.peerUrl(),
-                "--quoin.member.join=" + join);
+                "--spring.main.cloud-platform=kubernetes",
+                "--quoin.member.start-timeout=0",
+                "--quoin.members=" + members);
         running.put(copy, Program.start(command, directory.resolve(copy.number() + ".log")));
     }
 
@@ -138,6 +148,7 @@ final class EmbeddedInSpringTest {
         running.forEach((copy, program) -> {
             program.awaitLine("Started CounterApplication");
             program.await("its health", () -> Http.succeeds(copy.url("/actuator/health/quoin")));
+            program.await("its readiness", () -> Http.succeeds(copy.url("/actuator/health/readiness")));
             called.add(copy);
         });
         int before = numbers.size();
