@@ -1,5 +1,6 @@
 package dev.quoin.spring;
 
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,12 +93,7 @@ final class AvailabilityMonitor implements ApplicationListener<AvailabilityChang
     }
 
     private void check() {
-        Optional<String> problem;
-        try {
-            problem = readiness.get();
-        } catch (RuntimeException e) {
-            problem = Optional.of(e.toString());
-        }
+        Optional<String> problem = SafeCaller.call(readiness::get, failure -> Optional.of(failure.toString()));
         // The application's shutdown fails a check that is under way.
         if (!isRunning()) {
             return;
@@ -120,11 +116,9 @@ final class AvailabilityMonitor implements ApplicationListener<AvailabilityChang
     private <S extends AvailabilityState> void publishChange(Class<S> type) {
         AvailabilityChangeEvent<S> event = current(type);
         if (event != null && isRunning() && !event.getState().equals(published.put(type, event.getState()))) {
-            try {
-                publisher.publishEvent(new OwnEvent<>(event.getSource(), event.getState()));
-            } catch (Exception | Error e) {
-                LOG.warn("a listener has failed on the availability state {}", event.getState(), e);
-            }
+            SafeCaller.run(
+                    () -> publisher.publishEvent(new OwnEvent<>(event.getSource(), event.getState())),
+                    failure -> LOG.warn("a listener has failed on the state {}", event.getState(), failure));
         }
     }
 
