@@ -80,6 +80,15 @@ final class StalledMemberTest extends EtcdFixture {
     }
 
     @Test
+    void aWatchLeavesItAfterItsEndpointWasRemoved() {
+        PrefixCache cache = followingCache();
+        client.setEndpoints(List.of(relay.url()));
+        member.stall();
+        put("c/a", "");
+        Await.until("the change", () -> cache.size() == 1);
+    }
+
+    @Test
     void aWatchLeavesItWithOneAddressEvenIfTheBalancerChoosesItAgain() {
         PrefixCache cache = followingCache();
         int before = connections.get();

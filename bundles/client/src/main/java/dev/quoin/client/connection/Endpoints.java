@@ -56,6 +56,7 @@ public final class Endpoints {
         table = new Table(List.copyOf(named.keySet()), List.copyOf(next));
         current.set(Math.max(0, next.indexOf(preferred)));
         observed.retainAll(next);
+        dropped.values().removeIf(monitor::drain);
         dropped.values().forEach(Endpoint::cancelProbe);
         waiters.forEach(Waiter::wake);
         monitor.start();

@@ -3,6 +3,8 @@ package dev.quoin.client.connection;
 import dev.quoin.client.connection.Endpoint.OpenAttempt;
 import dev.quoin.client.connection.Endpoint.Probe;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -41,6 +43,10 @@ final class Monitor {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean reconnect = new AtomicBoolean();
     private final Redialer redialer;
+
+    /** The endpoints that the application has removed, but on which attempts are still open. */
+    private final Set<Endpoint> draining = ConcurrentHashMap.newKeySet();
+
     private volatile long lastUsed = System.nanoTime();
     private volatile boolean closed;
 
@@ -49,7 +55,7 @@ final class Monitor {
             BiPredicate<Endpoint, Endpoint> swap,
             Transport transport,
             Settings settings) {
-        redialer = new Redialer(transport, swap);
+        redialer = new Redialer(transport, settings.monitorTick.toNanos(), swap);
         this.endpoints = endpoints;
         this.transport = transport;
         tickNanos = settings.monitorTick.toNanos();
@@ -85,6 +91,11 @@ final class Monitor {
         start();
     }
 
+    /** Returns whether a removed endpoint is still in use. It is then probed further, and hung up after its last attempt. */
+    boolean drain(Endpoint removed) {
+        return !removed.attempts.isEmpty() && draining.add(removed);
+    }
+
     void start() {
         lastUsed = System.nanoTime();
         schedule();
@@ -98,7 +109,15 @@ final class Monitor {
 
     void tick() {
         scheduled.set(false);
-        List<Endpoint> all = endpoints.get();
+        for (Endpoint removed : draining) {
+            if (removed.attempts.isEmpty()) {
+                draining.remove(removed);
+                removed.cancelProbe();
+                transport.hangUp(removed.channel);
+            }
+        }
+        List<Endpoint> listed = endpoints.get();
+        List<Endpoint> all = Stream.concat(listed.stream(), draining.stream()).toList();
         boolean open = Stream.concat(all.stream(), redialer.retired.stream())
                 .anyMatch(endpoint -> !endpoint.attempts.isEmpty());
         if (closed || (!open && ticksSince(lastUsed) > PROBE_TICKS_MAX)) {
@@ -121,13 +140,13 @@ final class Monitor {
                 }
             } else if (isProbing()) {
                 probeIfDue(endpoint, callsAtRisk);
-                if (isSuspect(endpoint) && all.stream().anyMatch(other -> isBetter(other, endpoint))) {
+                if (isSuspect(endpoint) && listed.stream().anyMatch(other -> isBetter(other, endpoint))) {
                     abandonAttempts(endpoint);
                 }
             }
         }
         if (isProbing()) {
-            redialIfNoneServes(all);
+            redialIfNoneServes(listed);
         }
     }
 

@@ -19,9 +19,13 @@ final class Redialer {
     private static final int PAUSE_TICKS_MIN = 4;
     private static final int PAUSE_TICKS_MAX = 64;
 
+    /** TCP, TLS, HTTP/2 and the probe take so many round trips at most, which a spare to a distant cluster must be given. */
+    private static final int ROUND_TRIPS = 6;
+
     private record Spare(Endpoint stalled, Endpoint fresh) {}
 
     private final Transport transport;
+    private final long tickNanos;
     private final BiPredicate<Endpoint, Endpoint> swap;
 
     /** The replaced connections that still have open attempts. */
@@ -32,7 +36,8 @@ final class Redialer {
     private int tries;
     private int pauseTicks;
 
-    Redialer(Transport transport, BiPredicate<Endpoint, Endpoint> swap) {
+    Redialer(Transport transport, long tickNanos, BiPredicate<Endpoint, Endpoint> swap) {
+        this.tickNanos = tickNanos;
         this.transport = transport;
         this.swap = swap;
     }
@@ -66,8 +71,8 @@ final class Redialer {
 
     private void dial(Endpoint stalled) {
         tries++;
-        int pause =
-                (int) Math.min(PAUSE_TICKS_MAX, Math.scalb((double) PAUSE_TICKS_MIN, Math.max(0, tries - QUICK_TRIES)));
+        long first = Math.max(PAUSE_TICKS_MIN, ROUND_TRIPS * stalled.lastRead.nanos() / tickNanos);
+        int pause = (int) Math.min(PAUSE_TICKS_MAX, Math.scalb((double) first, Math.max(0, tries - QUICK_TRIES)));
         pauseTicks = pause - ThreadLocalRandom.current().nextInt(pause / PAUSE_TICKS_MIN);
         Channel channel = transport.dialAgain(stalled.channel);
         if (channel != null) {
