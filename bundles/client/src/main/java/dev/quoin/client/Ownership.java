@@ -113,6 +113,6 @@ public final class Ownership implements AutoCloseable {
      */
     @Override
     public void close() {
-        Calls.awaitQuietly(hold.release(), CLOSE_TIMEOUT);
+        Calls.awaitQuietly(hold.close(), CLOSE_TIMEOUT);
     }
 }

@@ -8,6 +8,7 @@ import dev.quoin.client.lock.Patience;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CallRelay;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import io.grpc.Status;
 import java.time.Duration;
@@ -137,5 +138,27 @@ final class LockWaitersTest extends EtcdFixture {
         assertThat(stored("a/m/")).hasSize(1);
         lock.unlock();
         assertThat(stored("a/m/")).isEmpty();
+    }
+
+    @Test
+    void aCloseDeletesTheKeyEvenIfItsLeaseCannotBeRevoked() throws Exception {
+        Ownership owner = client.intercept(new CallRelay(call -> {
+                    boolean refused = call.message() instanceof LeaseRevokeRequest;
+                    if (refused) {
+                        call.fail(Status.PERMISSION_DENIED);
+                    }
+                    return refused;
+                }))
+                .mutex("m", LONG)
+                .lock();
+        owner.close();
+        awaitKeys("m/", 0);
+    }
+
+    @Test
+    void aCloseKeepsALeaseOfTheCaller() {
+        Lease lease = client.lease(LONG).join();
+        client.lock("m", lease).join().close();
+        assertThat(client.lock("m", lease).join().isHeld()).isTrue();
     }
 }

@@ -4,7 +4,9 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Transport;
 import dev.quoin.client.reconcile.Store;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +37,7 @@ public final class RenewedLease {
     private volatile long expiry;
     private volatile boolean acknowledged;
     private volatile boolean adopted;
+    private volatile boolean revoked;
     private volatile @Nullable Throwable lastFailure;
     private volatile @Nullable Future<?> expiryCheck;
     private volatile @Nullable Future<?> renewal;
@@ -74,6 +77,24 @@ public final class RenewedLease {
         close();
         // The application may have chosen the ID of an adopted lease, and may grant it again.
         return Revocation.start(store, id, !adopted);
+    }
+
+    /** Makes one attempt to revoke the lease, and stops renewing if that succeeds. The future completes on the event loop. */
+    public CompletableFuture<LeaseRevokeResponse> tryRevoke() {
+        return Calls.map(
+                store.callIdempotent(
+                        LeaseGrpc.getLeaseRevokeMethod(),
+                        LeaseRevokeRequest.newBuilder().setID(id).build()),
+                response -> {
+                    revoked = true;
+                    close();
+                    return response;
+                });
+    }
+
+    /** Whether {@link #tryRevoke} has succeeded. */
+    public boolean isRevoked() {
+        return revoked;
     }
 
     /** Stops renewing. */

@@ -161,6 +161,7 @@ public final class Acquisition extends Reconciler implements Claim {
         }
         decided = true;
         held = hold;
+        hold.ownsLease = true;
         endTurn();
         var unused = hold.lease.onEnd(this::leaveLocalQueue);
         // A holder that has lost the lock may still be running, so only its release hastens the lease's end.
@@ -228,7 +229,7 @@ public final class Acquisition extends Reconciler implements Claim {
             leaveQueue.run();
             leaveQueue = null;
         }
-        if (dropped != null) {
+        if (dropped != null && !dropped.isRevoked()) {
             var unused = dropped.revoke();
         }
     }

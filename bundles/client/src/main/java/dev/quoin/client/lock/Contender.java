@@ -42,7 +42,7 @@ final class Contender extends Reconciler {
     /** A lock that is released within this time needs no watcher. */
     private static final long OWN_WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    record Deletion(long createRevision, CompletableFuture<Boolean> firstOutcome) {}
+    record Deletion(long createRevision, boolean withLease, CompletableFuture<Boolean> firstOutcome) {}
 
     private final QueueKeys keys;
     private final RenewedLease lease;
@@ -72,6 +72,7 @@ final class Contender extends Reconciler {
     private long holders;
     private boolean mustRead;
     private boolean putMayArriveLate;
+    private boolean revocationFailed;
 
     /** The lease or the client has ended under a holder, who may still be running. The key then stays until it expires. */
     private boolean leftToExpire;
@@ -125,7 +126,11 @@ final class Contender extends Reconciler {
     @Override
     protected void step() {
         if (!deletions.isEmpty()) {
-            send(deletions.element());
+            if (deletions.element().withLease() && !revocationFailed) {
+                revoke(deletions.element());
+            } else {
+                send(deletions.element());
+            }
         } else if (!isWanted()) {
             cleanUp();
         } else if (siblings.stream().allMatch(sibling -> sibling.deletions.isEmpty())) {
@@ -144,7 +149,7 @@ final class Contender extends Reconciler {
         } else if (siblings.stream().anyMatch(Contender::isWanted)) {
             mustRead = true;
         } else if (entry.getCreateRevision() != 0) {
-            delete(new Deletion(entry.getCreateRevision(), new CompletableFuture<>()));
+            delete(new Deletion(entry.getCreateRevision(), false, new CompletableFuture<>()));
         } else if (mustRead) {
             read();
         } else if (putMayArriveLate && !lease.done().isDone() && !isClientClosing()) {
@@ -257,6 +262,22 @@ final class Contender extends Reconciler {
                     deletions.forEach(each -> each.firstOutcome().completeExceptionally(failure.asRuntimeException()));
                     if (!retry(failure) && lease.done().isDone()) {
                         forget(deletion);
+                    }
+                });
+    }
+
+    /** A revocation is refused if the user may not write another key of the lease. The key is then deleted by itself. */
+    private void revoke(Deletion deletion) {
+        await(
+                lease.tryRevoke(),
+                response -> {
+                    forget(deletion);
+                    deletion.firstOutcome().complete(true);
+                },
+                failure -> {
+                    revocationFailed = true;
+                    if (RetryPolicy.blamesEndpoint(failure)) {
+                        deletion.firstOutcome().completeExceptionally(failure.asRuntimeException());
                     }
                 });
     }

@@ -24,6 +24,9 @@ public final class Hold {
     /** Whether a {@link Candidacy} deletes the key once its callbacks have returned, so that a release only ends the hold. */
     volatile boolean ofCandidacy;
 
+    /** Whether the lease serves only this hold, and ends with it. */
+    volatile boolean ownsLease;
+
     private final Consumer<Contender.Deletion> deletions;
 
     Hold(Store store, RenewedLease lease, KeyValue entry, Consumer<Contender.Deletion> deletions) {
@@ -47,11 +50,21 @@ public final class Hold {
         return ofCandidacy ? CompletableFuture.completedFuture(ended.complete(null)) : deleteKey();
     }
 
+    /** Releases without finding out whether the key was still there. One write then ends both the key and a lease of its own. */
+    public CompletableFuture<Boolean> close() {
+        return ownsLease && !ofCandidacy && isHeld() ? deleteKey(true) : release();
+    }
+
     CompletableFuture<Boolean> deleteKey() {
+        return deleteKey(false);
+    }
+
+    private CompletableFuture<Boolean> deleteKey(boolean withLease) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         CompletableFuture<Boolean> result = outcome.whenComplete((deleted, failure) -> released.complete(null));
         ended.complete(null);
-        store.transport.loop.execute(() -> deletions.accept(new Contender.Deletion(createRevision, outcome)));
+        store.transport.loop.execute(
+                () -> deletions.accept(new Contender.Deletion(createRevision, withLease, outcome)));
         return result;
     }
 }
