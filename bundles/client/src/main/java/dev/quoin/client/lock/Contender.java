@@ -42,6 +42,9 @@ final class Contender extends Reconciler {
     /** A lock that is released within this time needs no watcher. */
     private static final long OWN_WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A predecessor in the same client tells of its release, so watchers are needed only for what others do to the keys. */
+    private static final long LOCAL_WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     record Deletion(long createRevision, boolean withLease, CompletableFuture<Boolean> firstOutcome) {}
 
     private final QueueKeys keys;
@@ -70,6 +73,7 @@ final class Contender extends Reconciler {
 
     private @Nullable Hold hold;
     private long holders;
+    private @Nullable Contender successor;
     private boolean mustRead;
     private boolean putMayArriveLate;
     private boolean revocationFailed;
@@ -219,11 +223,21 @@ final class Contender extends Reconciler {
             grant();
         } else {
             endHold(OVERTAKEN);
-            ownWatch.follow(key, OWN_WATCH_NANOS);
-            predecessorWatch.follow(
-                    newest.getKvs(newest.getKvs(1).getKey().equals(key) ? 0 : 1).getKey(), 0);
+            waitFor(newest.getKvs(newest.getKvs(1).getKey().equals(key) ? 0 : 1));
             List.copyOf(waiting).forEach(Claim::queued);
         }
+    }
+
+    private void waitFor(KeyValue predecessor) {
+        boolean local = false;
+        for (Contender other : contenders.withKey(store.prefix.concat(predecessor.getKey()))) {
+            if (other.entry.getCreateRevision() == predecessor.getCreateRevision()) {
+                other.successor = this;
+                local = true;
+            }
+        }
+        ownWatch.follow(key, local ? LOCAL_WATCH_NANOS : OWN_WATCH_NANOS);
+        predecessorWatch.follow(predecessor.getKey(), local ? LOCAL_WATCH_NANOS : 0);
     }
 
     private void grant() {
@@ -289,7 +303,7 @@ final class Contender extends Reconciler {
             unwritten = unwritten == null ? entry.getValue() : unwritten;
             entry = KeyValue.getDefaultInstance();
         }
-        wakeSiblings();
+        wakeOthers();
     }
 
     /** Pauses after a failure, and returns whether it is temporary. If it is not, the waiting claims fail with it. */
@@ -352,8 +366,12 @@ final class Contender extends Reconciler {
         failed.forEach(claim -> claim.failed(reason));
     }
 
-    private void wakeSiblings() {
+    private void wakeOthers() {
         siblings.forEach(sibling -> sibling.wake());
+        if (successor != null) {
+            successor.readAgain();
+            successor = null;
+        }
     }
 
     @Override
@@ -364,6 +382,6 @@ final class Contender extends Reconciler {
         predecessorWatch.stop();
         forgetLease.run();
         contenders.remove(store.prefix.concat(key), this);
-        wakeSiblings();
+        wakeOthers();
     }
 }

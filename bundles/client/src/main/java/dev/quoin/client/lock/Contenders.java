@@ -46,6 +46,10 @@ public final class Contenders {
         return contender;
     }
 
+    List<Contender> withKey(ByteString absoluteKey) {
+        return byKey.getOrDefault(absoluteKey, List.of());
+    }
+
     void remove(ByteString absoluteKey, Contender contender) {
         byKey.computeIfPresent(absoluteKey, (key, siblings) -> {
             siblings.remove(contender);

@@ -22,6 +22,7 @@ final class KeyWatch implements Watcher.Sink {
     private final Backoff backoff = new Backoff();
     private final DelayedTask opening;
     private ByteString key = ByteString.EMPTY;
+    private long delay;
     private @Nullable Watcher watcher;
 
     /** Creates a watch whose callback receives the revision of a deletion, or 0 for any other reason to read. */
@@ -31,10 +32,11 @@ final class KeyWatch implements Watcher.Sink {
         opening = new DelayedTask(store.transport, this::open);
     }
 
-    /** Starts to watch a key after a delay, unless it is watched already. */
+    /** Starts to watch a key after a delay, unless it is watched already or will be as soon. */
     void follow(ByteString watched, long delayNanos) {
-        if (!watched.equals(key)) {
+        if (!watched.equals(key) || (watcher == null && delayNanos < delay)) {
             stop();
+            delay = delayNanos;
             key = watched;
             opening.schedule(delayNanos);
         }
