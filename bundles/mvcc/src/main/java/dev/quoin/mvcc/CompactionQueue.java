@@ -148,7 +148,7 @@ final class CompactionQueue implements AutoCloseable {
             } else {
                 next.done.cancel(false);
             }
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             lastFailed = true;
             if (stopping) {
                 next.done.cancel(false);

@@ -122,11 +122,14 @@ final class RocksDbBackend implements Backend {
         if (failed) {
             throw new BackendException(directory + " has failed");
         }
+        boolean written = false;
         try {
             guard.run("cannot write to", action);
-        } catch (BackendException | RuntimeException | Error e) {
-            failed = true;
-            throw e;
+            written = true;
+        } finally {
+            if (!written) {
+                failed = true;
+            }
         }
     }
 

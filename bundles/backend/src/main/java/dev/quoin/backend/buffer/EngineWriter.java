@@ -54,15 +54,13 @@ public final class EngineWriter {
         measure();
         Thread thread = new Thread(
                 () -> {
-                    BackendException failure = null;
-                    try {
-                        work();
-                        closeAll();
-                    } catch (BackendException e) {
-                        failure = e;
-                    } catch (RuntimeException | Error e) {
-                        failure = new BackendException("closing storage engine " + engineName() + ": " + e, e);
-                    }
+                    BackendException failure = SafeCaller.<@Nullable BackendException, RuntimeException>call(
+                            () -> {
+                                work();
+                                closeAll();
+                                return null;
+                            },
+                            this::asFailure);
                     // Before awaitEnd() returns, so that its caller can open the store again at once.
                     try {
                         whenEnded.run();
@@ -97,20 +95,23 @@ public final class EngineWriter {
     }
 
     private void work() {
-        WriterWork work = queue.next();
-        while (!(work instanceof WriterWork.Stop)) {
-            try {
-                perform(work);
-            } catch (BackendException e) {
-                log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
-                queue.fail(e);
-            } catch (RuntimeException | Error e) {
-                // The engine may hold part of a batch: stop writing, but keep serving reads.
-                log.error("storage engine {} failed", engineName(), e);
-                queue.fail(new BackendException("storage engine " + engineName() + ": " + e, e));
+        while (true) {
+            WriterWork work = queue.next();
+            if (work instanceof WriterWork.Stop) {
+                return;
             }
-            work = queue.next();
+            SafeCaller.run(() -> perform(work), e -> {
+                // The engine may hold part of a batch: stop writing, but keep serving reads.
+                log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
+                queue.fail(asFailure(e));
+            });
         }
+    }
+
+    private BackendException asFailure(Throwable e) {
+        return e instanceof BackendException failure
+                ? failure
+                : new BackendException("the store's writer failed: " + e, e);
     }
 
     private void perform(WriterWork work) throws BackendException {

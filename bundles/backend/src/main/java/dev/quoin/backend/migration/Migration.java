@@ -17,6 +17,7 @@ import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.engine.GuardedFactory;
+import dev.quoin.gocompat.errors.SafeCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -123,18 +124,14 @@ public final class Migration implements StoreMove {
     }
 
     private Step run() {
-        try {
-            move();
+        if (SafeCaller.run(
+                this::move,
+                e -> failure = e instanceof BackendException known
+                        ? known
+                        : new BackendException("backend migration failed: " + e, e))) {
             return Step.DONE;
-        } catch (MoveCanceledException e) {
-            failure = e;
-            return Step.CANCELED;
-        } catch (BackendException e) {
-            failure = e;
-        } catch (RuntimeException | Error e) {
-            failure = new BackendException("backend migration failed: " + e, e);
         }
-        return Step.FAILED;
+        return failure instanceof MoveCanceledException ? Step.CANCELED : Step.FAILED;
     }
 
     @Override

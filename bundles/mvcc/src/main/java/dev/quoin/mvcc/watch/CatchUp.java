@@ -129,7 +129,7 @@ final class CatchUp {
         List<Watcher> stuck = new ArrayList<>();
         try {
             serve(cohort, stuck);
-        } catch (BackendException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             stuck.addAll(cohort.watchers());
             roundFailed(stuck, from, e);
         }

@@ -78,7 +78,7 @@ public final class ThreadWorkers implements Workers {
         private boolean runStep() {
             try {
                 return step.getAsBoolean();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 LOG.atError().addKeyValue("worker", name).setCause(e).log("a background task failed");
                 return false;
             }

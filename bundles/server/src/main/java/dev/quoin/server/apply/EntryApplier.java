@@ -199,7 +199,7 @@ public final class EntryApplier implements Applier {
                     hashes.applied(entry.index());
                 }
             }
-        } catch (IOException | UnknownEntryException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             failure = e;
             throw e;
         } finally {

@@ -79,7 +79,7 @@ public final class TxnApplier {
                                 request.getRevision() > 0 ? request.getRevision() : revision);
                 answer.add(op.getRequestCase(), Listing.of(range, query(request), Headers.inner(revision)));
             }
-        } catch (CompactedException | FutureRevisionException | BackendException | RuntimeException | Error e) {
+        } catch (CompactedException | FutureRevisionException | BackendException | RuntimeException e) {
             answer.close();
             throw e;
         }
@@ -169,7 +169,7 @@ public final class TxnApplier {
                         };
                 answer.add(op.getRequestCase(), next);
             }
-        } catch (MemberException | BackendException | RuntimeException | Error e) {
+        } catch (MemberException | BackendException | RuntimeException e) {
             answer.close();
             throw e;
         }

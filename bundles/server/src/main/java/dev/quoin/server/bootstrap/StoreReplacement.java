@@ -157,7 +157,7 @@ final class StoreReplacement {
             });
             linkCheckpoint(plan, image);
             return keyValues;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             MvccStore abandoned = opened.get();
             try (abandoned) {
                 throw e;

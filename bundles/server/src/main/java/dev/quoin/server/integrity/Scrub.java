@@ -9,6 +9,7 @@ import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.StoredWalk;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.raft.RaftLoop;
@@ -123,12 +124,20 @@ public final class Scrub implements Runnable {
     }
 
     private void read() {
-        if (!workers.maintain(this::readPiece)) {
+        if (!workers.maintain(this::readOrAbort)) {
             running.set(false);
         }
     }
 
-    private void readPiece() {
+    private void readOrAbort() {
+        try {
+            SafeCaller.run(this::readPiece, this::abort);
+        } finally {
+            running.set(false);
+        }
+    }
+
+    private void readPiece() throws BackendException {
         BucketWalk first = buckets;
         StoredWalk second = walk;
         try {
@@ -143,10 +152,6 @@ public final class Scrub implements Runnable {
             }
         } catch (CorruptRecordException | DamagedStoreException e) {
             found(String.valueOf(e.getMessage()));
-        } catch (BackendException | RuntimeException | Error e) {
-            abort(e);
-        } finally {
-            running.set(false);
         }
     }
 

@@ -91,7 +91,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         try {
             checkTree(tree, state);
             databases.accept(state, snapshot.index());
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             LOG.atWarn()
                     .setCause(e)
                     .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))

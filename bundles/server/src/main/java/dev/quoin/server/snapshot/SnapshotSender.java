@@ -164,7 +164,7 @@ public final class SnapshotSender implements AutoCloseable {
                     .addKeyValue("form", cargo.mediaType())
                     .log("sending merged snapshot");
             transport.sendSnapshot(message.withSnapshot(new Snapshot(state.point(), new byte[0])), tree, cargo);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             if (tree != null) {
                 tree.discard();
             }

@@ -14,6 +14,7 @@ import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.FreeSpace;
@@ -161,17 +162,17 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             failed.accept(e);
             return;
         }
-        worker.execute(() -> {
-            try (pinned) {
-                save(snapshot, json, pinned, !store.get().durable(), loop);
-                if (cut && !keepsLog.getAsBoolean()) {
-                    loop.compact(index);
-                }
-                backlog.saving(false);
-            } catch (IOException | RuntimeException | Error e) {
-                saveFailed(snapshot, e);
-            }
-        });
+        worker.execute(() -> SafeCaller.run(
+                () -> {
+                    try (pinned) {
+                        save(snapshot, json, pinned, !store.get().durable(), loop);
+                        if (cut && !keepsLog.getAsBoolean()) {
+                            loop.compact(index);
+                        }
+                        backlog.saving(false);
+                    }
+                },
+                e -> saveFailed(snapshot, e)));
     }
 
     /** Asks for a snapshot with a checkpoint, so that no member has to replay the entries before it. The apply thread. */
@@ -324,18 +325,19 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         BackendSnapshot pinned = state.pinned();
         AtomicReference<ByteSource> json = new AtomicReference<>(state.tree());
         worker.execute(() -> {
-            try (pinned) {
-                if (named) {
-                    checkpointSaver.trySave(point.index(), pinned, required);
-                } else {
-                    save(point, json, pinned, required, loop);
-                }
-                outcome.complete(true);
-            } catch (IOException | RuntimeException | Error e) {
-                outcome.completeExceptionally(e);
-            } finally {
-                backlog.saving(false);
-            }
+            SafeCaller.run(
+                    () -> {
+                        try (pinned) {
+                            if (named) {
+                                checkpointSaver.trySave(point.index(), pinned, required);
+                            } else {
+                                save(point, json, pinned, required, loop);
+                            }
+                            outcome.complete(true);
+                        }
+                    },
+                    outcome::completeExceptionally);
+            backlog.saving(false);
         });
     }
 

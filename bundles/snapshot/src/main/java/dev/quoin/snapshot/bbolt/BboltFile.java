@@ -39,7 +39,7 @@ public final class BboltFile implements StoredImage {
             BboltFile image = new BboltFile(file);
             image.readNames();
             return image;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             file.close();
             throw e;
         }

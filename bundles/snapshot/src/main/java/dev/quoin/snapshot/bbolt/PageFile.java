@@ -49,7 +49,7 @@ final class PageFile implements AutoCloseable {
                         .formatted(name, meta.highWater(), meta.pageBytes(), file.size()));
             }
             return new PageFile(file, name, meta);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             file.close();
             throw e;
         }
