@@ -109,7 +109,7 @@ final class Monitor {
 
     void tick() {
         scheduled.set(false);
-        for (Endpoint removed : draining) {
+        for (Endpoint removed : List.copyOf(draining)) {
             if (removed.attempts.isEmpty()) {
                 draining.remove(removed);
                 removed.cancelProbe();
