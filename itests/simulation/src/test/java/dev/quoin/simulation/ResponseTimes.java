@@ -117,6 +117,7 @@ final class ResponseTimes {
         return progress != null
                 && progress.state() == Status.ProgressState.REPLICATE
                 && requireNonNull(machine.raft()).leader() == status.id()
+                && leader.address().isAt(member.members().getOrDefault(status.id(), List.of(leader.peerUrl())))
                 && world.network().open(leader, machine)
                 && world.network().open(machine, leader);
     }

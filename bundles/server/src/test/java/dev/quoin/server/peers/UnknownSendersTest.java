@@ -10,8 +10,10 @@ import dev.quoin.api.raft.MessageType;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MemberInquiry;
+import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,11 +45,13 @@ class UnknownSendersTest {
     }
 
     private UnknownSenders member(long clusterId, Long... logged) {
+        Membership membership = new FakeMembers().voters(1).membership;
+        membership.versions().setOwn(EtcdRelease.V3_5);
         return new UnknownSenders(
                 1,
                 clusterId,
                 Set.of(logged),
-                new FakeMembers().voters(1).membership,
+                membership,
                 new MemberInquiry(this::answer, clusterId, Duration.ofSeconds(1)),
                 clock,
                 reports::add);

@@ -34,11 +34,13 @@ final class PortabilityTest {
     static List<Rule> rules() {
         return List.of(
                 Rule.of("FileModes", "PosixFilePermission|supportedFileAttributeViews"),
-                // The Spring starter embeds no library, and writes its files anew at each start.
+                // The kits embed no library. The starter writes its files anew at each start, and nobody keeps
+                // DepartureFile open.
                 Rule.of(
                         "FileOperations.rename or link",
                         "ATOMIC_MOVE|\\.renameTo\\(|Files\\.createLink\\(",
-                        "BundleFiles"),
+                        "BundleFiles",
+                        "DepartureFile"),
                 Rule.of(
                         "FileOperations.syncFile or syncDirectory",
                         "FileChannel\\.open\\([^,;{]*(,\\s*[\\w.]*READ)?\\)\\) \\{\\s*\\w+\\.force\\("),

@@ -78,27 +78,30 @@ final class OwnAddress {
         if (recorded == null || !isOutdated(recorded) || member.loop().leader() == 0) {
             return CompletableFuture.allOf();
         }
-        return own.survey().states(recorded.peerUrls(), member.id()).thenCompose(states -> {
+        return own.survey().states(recorded.peerUrls(), member.id()).thenAccept(states -> {
             for (PeerState state : states) {
                 if (own.isThisProcess(state)) {
                     working = recorded.peerUrls();
                 } else if (state.runs(member.clusterId(), member.id())) {
                     departures.obsolete(ObsoleteData.duplicateOf(state));
-                    return CompletableFuture.allOf();
+                    return;
                 }
             }
-            return isOutdated(recorded) ? propose(recorded, members) : CompletableFuture.allOf();
+            if (isOutdated(recorded)) {
+                propose(recorded, members);
+            }
         });
     }
 
-    private CompletableFuture<Void> propose(ClusterMember recorded, List<ClusterMember> members) {
+    /** The next attempt does not wait for the outcome, because Raft silently drops a change while that of another member is pending. */
+    private void propose(ClusterMember recorded, List<ClusterMember> members) {
         Optional<String> refusal = refusal(members.stream()
                 .filter(other -> other.id() != member.id())
                 .flatMap(other -> other.peerUrls().stream())
                 .toList());
         if (refusal.isPresent()) {
             obstacle = refusal.get();
-            return CompletableFuture.allOf();
+            return;
         }
         LOG.atInfo()
                 .addKeyValue("from", recorded.peerUrls())
@@ -107,16 +110,14 @@ final class OwnAddress {
         byte[] context = MembershipJson.member(
                         new ClusterMember(member.id(), advertised, recorded.learner(), "", List.of()))
                 .getBytes(UTF_8);
-        CompletableFuture<Void> done = new CompletableFuture<>();
+
         proposals.propose(
                 proposal -> ConfChange.single(proposal, ConfChangeType.UPDATE_NODE, member.id(), context), outcome -> {
                     MemberException failure = outcome.failure();
                     if (failure != null) {
                         obstacle = failure.text();
                     }
-                    done.complete(null);
                 });
-        return done;
     }
 
     private Optional<String> refusal(List<String> otherUrls) {
