@@ -85,7 +85,10 @@ public record RolloutPlanner(
 
     private boolean isComplete() {
         return allHaveChanged()
-                && members().noneMatch(member -> member.progress().onTrial());
+                && members()
+                        .map(Peer::progress)
+                        .noneMatch(theirs -> theirs.onTrial()
+                                && theirs.digest().equals(self.progress().digest()));
     }
 
     /** Returns whether the rollout waits for no other member's change. */

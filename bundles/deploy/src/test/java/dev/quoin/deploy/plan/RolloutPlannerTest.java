@@ -37,6 +37,21 @@ final class RolloutPlannerTest {
     }
 
     @Test
+    void anOpenTrialDelaysOnlyTheEndOfItsOwnRollout() {
+        assertThat(besideATrialOf(DIGEST, "")).isEqualTo(new RolloutPlanner.Wait(""));
+        assertThat(besideATrialOf("earlier", DIGEST)).isEqualTo(new RolloutPlanner.Conclude(Outcome.COMPLETE, ""));
+    }
+
+    private static RolloutPlanner.Action besideATrialOf(String digest, String refused) {
+        Progress onTrial = new Progress(
+                digest, 1, Outcome.ROLLING, "", Phase.DONE, "", false, true, refused, true, 0, false, true);
+        List<Peer> others = List.of(new Peer("b", "b", false, Contact.FOLLOWS, onTrial));
+        return new RolloutPlanner(
+                        following("a", Phase.DONE, false), others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE)
+                .next();
+    }
+
+    @Test
     void aRolloutIsCompleteOnlyWithAQuorumOfVoters() {
         Peer done = following("a", Phase.DONE, false);
         Peer learner = new Peer("l", "l", true, Contact.FOLLOWS, done.progress());
