@@ -29,7 +29,7 @@ public abstract class PluginTracker<R> implements AutoCloseable {
 
     private static final long NONE = -1;
 
-    /** @param runner null for a plugin that has not started yet, or that is idle and so needs no threads */
+    /** One registration. The runner is null if the plugin has not started yet, or is idle and so needs no threads. */
     protected record Plugin<R>(
             PluginId id,
             Selection selection,
