@@ -24,6 +24,20 @@ final class CheckedConfigurationTest {
                 SCHEMA, "dev.quoin." + pid, ContainerKeys.without(FrameworkUtil.asDictionary(given)));
     }
 
+    @Test
+    void aListOfMembersGivesTheDefaultsThatItGivesToFlags() {
+        CheckedConfiguration checked = check("member", Map.of("name", "a", "members", "a=http://a.test:2380"));
+
+        assertThat(checked.errors()).isEmpty();
+        assertThat(checked.values())
+                .containsEntry("auto-compaction-retention", "auto")
+                .containsEntry("advertise-client-urls", new String[] {"http://a.test:2379"});
+        assertThat(check("member", Map.of("members", "a=http://a.test:2380")).errors())
+                .singleElement()
+                .asString()
+                .contains("lists only a");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             member        | backend-batch-interval    | 100ms      | 100

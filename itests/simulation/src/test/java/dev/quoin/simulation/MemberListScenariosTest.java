@@ -1,8 +1,11 @@
 package dev.quoin.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.server.Caller;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.raft.RaftCores;
@@ -130,10 +133,43 @@ class MemberListScenariosTest {
     }
 
     @Test
-    void aClusterWithAQuorumIsNotForced() throws IOException {
+    void aMemberRefusesWhatALaggingOneSendsToItsFormerSelf() {
+        start(3, Map.of());
+        Message late = Message.of(MessageType.HEARTBEAT, copy(2).member().id(), first().id(), 99);
+        copy(2).loseDisk(100);
+        copies.awaitAllVoting();
+        assertThat(copy(2).transport().receiver.received(late)).isFalse();
+        assertThatThrownBy(copy(2).transport().receiver.snapshotSink(late, "")::finish)
+                .hasMessageContaining("for another member");
+    }
+
+    @Test
+    void twoForcedSurvivorsAreNotReadyAndAdmitNobody() throws IOException {
+        start(5, Map.of());
+        copies.machines().subList(2, 5).forEach(machine -> machine.loseDisk(30_000));
+        copy(0).disk().create(FORCE).close();
+        copy(1).disk().create(FORCE).close();
+        world.network().isolate(copy(0), copies.machines(), Fault.ISOLATION);
+        world.invariants().suspend();
+        copies.pass(20_000);
+        world.network().heal();
+        copies.pass(MINUTE);
+        assertThat(first().membershipProblem()).contains("another cluster than that of m2");
+        assertThat(copy(4).search().waitingFor()).contains("different clusters");
+
+        copy(1).loseDisk(100);
+        assertAllHaveTheData();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClusterWithAQuorumIsNotForced(boolean restarts) throws IOException {
         start(3, Map.of());
         Set<Long> ids = first().members(false);
         copy(0).disk().create(FORCE).close();
+        if (restarts) {
+            copy(0).crash(Crash.KEEP_UNSYNCED);
+        }
         copies.pass(MINUTE);
         assertThat(first().members(false)).isEqualTo(ids);
         assertThat(copy(0).disk().exists(FORCE)).isFalse();

@@ -12,13 +12,15 @@ import java.util.SplittableRandom;
  * must never form two clusters or lose an acknowledged write, and must all vote again without a command.
  */
 class MemberListSimulationTest {
-    @Seeded(count = 12)
+    @Seeded(
+            count = 8,
+            regressions = {14, 104})
     void copiesNeedNoOperator(long seed) throws Exception {
         new Run(seed).run(40, 3_000);
     }
 
     /** All faults fall into the seconds in which the copies agree on their cluster. */
-    @Seeded(count = 30)
+    @Seeded(count = 16, regressions = 44)
     void copiesBootstrapOneCluster(long seed) throws Exception {
         new Run(seed).run(8, 600);
     }

@@ -59,12 +59,18 @@ final class RaftInvariants {
     private final Map<Ballot, Long> votes = new HashMap<>();
     private final Map<Raft, Seen> seen = new HashMap<>();
     private final Consumer<Entry> onCommit;
+    private boolean suspended;
 
     /**
      * @param onCommit is shown each entry when it is known to be committed for the first time
      */
     RaftInvariants(Consumer<Entry> onCommit) {
         this.onCommit = onCommit;
+    }
+
+    /** An operator splits the cluster, so Raft promises nothing from now on. */
+    void suspend() {
+        suspended = true;
     }
 
     /** The entries so far may rightly be replaced by others. */
@@ -80,6 +86,9 @@ final class RaftInvariants {
 
     /** Looks at a member after it did something. */
     void check(long id, Raft raft, long applied) {
+        if (suspended) {
+            return;
+        }
         if (raft.softState().role() == RaftRole.LEADER) {
             Long known = leaders.putIfAbsent(raft.term(), id);
             require(

@@ -163,10 +163,11 @@ public final class ClusterSearch {
     private Optional<Found> join(List<PeerState> running, List<PeerSurvey.Answer> known)
             throws IOException, BootException {
         long id = state.self().id();
-        if (running.stream().map(PeerState::clusterId).distinct().count() > 1) {
+        if (running.stream().anyMatch(one -> running.stream().anyMatch(one::isApartFrom))) {
             return waitFor("the listed members belong to different clusters: "
                     + running.stream()
-                            .map(other -> other.self().name() + " to " + MemberIds.hex(other.clusterId()))
+                            .map(other -> other.self().name() + " to one of "
+                                    + other.members().size() + " with the ID " + MemberIds.hex(other.clusterId()))
                             .collect(Collectors.joining(", "))
                     + "; empty the data directories of the wrong one");
         }

@@ -93,9 +93,8 @@ final class StoredLog {
             // commits it.
             log.save(hardState, List.of());
         }
-        boolean force = options.isListed()
-                ? begun && dependencies.disk().exists(directory.forceRequest())
-                : options.cluster().forceNewCluster();
+        boolean force =
+                options.isListed() ? files.isForced() : options.cluster().forceNewCluster();
         if (begun
                 && (force ? applied > hardState.commit() : applied > end.index() && alone(metadata, point, entries))) {
             point = repair.advanceToBackend(log, point, content, tree, store);
@@ -151,10 +150,7 @@ final class StoredLog {
         // No leader is left that could send the lost entries.
         stateFile.update(MemberState::withoutLostEntries);
         files.setJoining(List.of());
-        if (options.isListed()) {
-            dependencies.disk().delete(directory.forceRequest());
-            dependencies.disk().syncDirectory(directory.root());
-        }
+        files.setForced(false);
         return forced;
     }
 

@@ -24,6 +24,7 @@ public final class MembershipFiles {
     static final String FOUNDERS = "founders";
     static final String JOINING = "joining";
     private static final String DEPARTURE = "departure";
+    private static final String FORCED = "forced";
 
     private final TextFiles files;
 
@@ -74,6 +75,15 @@ public final class MembershipFiles {
 
     public void setDeparture(String departure) throws IOException {
         files.set(DEPARTURE, departure.isEmpty() ? null : departure + "\n");
+    }
+
+    /** Returns whether the member has accepted a {@link DataDirectory#forceRequest}, which its next start carries out. */
+    public boolean isForced() throws IOException {
+        return files.text(FORCED) != null;
+    }
+
+    public void setForced(boolean forced) throws IOException {
+        files.set(FORCED, forced ? "" : null);
     }
 
     public Path departurePath() {

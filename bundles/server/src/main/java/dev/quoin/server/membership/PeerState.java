@@ -80,6 +80,19 @@ public record PeerState(
         return hasData() && clusterId == cluster && self.id() == member;
     }
 
+    /** Returns whether both have data, and that is of different clusters. Two members that were both forced have the same cluster ID. */
+    public boolean isApartFrom(PeerState other) {
+        boolean bothLead =
+                leader != 0 && other.leader != 0 && phase == Phase.ADMITTING && other.phase == Phase.ADMITTING;
+        return hasData()
+                && other.hasData()
+                && (clusterId != other.clusterId
+                        || (bothLead
+                                && members.stream()
+                                        .noneMatch(
+                                                each -> other.member(each.id()).isPresent())));
+    }
+
     public Optional<ClusterMember> member(long id) {
         return members.stream().filter(member -> member.id() == id).findFirst();
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.api.server.EtcdError;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,7 +22,7 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
 
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
-    private static final int UNAVAILABLE = 503;
+    private static final String STARTING = "it is starting or stopping";
     private static final int TEXT_CHARS_MAX = 500;
 
     /**
@@ -30,7 +31,12 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
      * @param responded whether there was any HTTP response
      * @param failure why there is no state
      */
-    public record Answer(String url, Optional<PeerState> state, boolean responded, String failure) {}
+    public record Answer(String url, Optional<PeerState> state, boolean responded, String failure) {
+        /** Returns whether a member's process has answered that cannot tell its ID now. */
+        public boolean isStarting() {
+            return failure.equals(STARTING);
+        }
+    }
 
     /** Returns the answers in the order of the URLs. Each state has the {@link Removal} of the member {@code subject}. */
     public CompletableFuture<List<Answer>> ask(Collection<String> urls, long subject) {
@@ -75,12 +81,12 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
     }
 
     private static Answer read(String url, PeerResponse response) {
-        String failure =
-                switch (response.status()) {
-                    case UNAVAILABLE -> "it is starting or stopping";
-                    case NOT_FOUND -> "it is etcd, Quoin before 1.3, or no peer port";
-                    default -> "its response, with status " + response.status() + ", is not a member's";
-                };
+        // A proxy in front of a member that is gone has the same status as a member that starts.
+        String failure = new String(response.body(), UTF_8).startsWith(EtcdError.STOPPED.text())
+                ? STARTING
+                : response.status() == NOT_FOUND
+                        ? "it is etcd, Quoin before 1.3, or no peer port"
+                        : "its response, with status " + response.status() + ", is not a member's";
         return new Answer(
                 url, response.status() == OK ? PeerState.parse(response.body()) : Optional.empty(), true, failure);
     }

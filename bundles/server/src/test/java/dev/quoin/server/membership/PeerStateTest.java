@@ -3,12 +3,17 @@ package dev.quoin.server.membership;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerStateTest {
@@ -31,6 +36,15 @@ class PeerStateTest {
     @ValueSource(strings = {"", "{}", "null", "[]", "ok", "{\"phase\":\"EMPTY\"}"})
     void anotherServersPageDoesNotSayThatThereIsNoData(String body) {
         assertThat(PeerState.parse(body.getBytes(UTF_8))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcdserver: server stopped, true", "no healthy upstream, false"})
+    void onlyAMembersOwnRefusalMeansThatItIsStarting(String body, boolean starting) {
+        PeerSurvey survey = new PeerSurvey(
+                request -> CompletableFuture.completedFuture(new PeerResponse(503, Map.of(), body.getBytes(UTF_8))),
+                Duration.ofSeconds(1));
+        assertThat(survey.ask(SELF.peerUrls(), 0).join().get(0).isStarting()).isEqualTo(starting);
     }
 
     @Seeded

@@ -181,7 +181,7 @@ class JoinTest extends ClusterFixture {
         EmbeddedMember member = ready(builder.flags("--initial-advertise-peer-urls=" + Host.freeUrl()));
 
         assertThat(failure(host.smallMember("a").dataDirectory(copy).join(etcd.endpoint())))
-                .contains("is a copy", moved);
+                .contains("is a copy", "which is running");
         assertThat(peerUrls(member.client())).contains(moved);
         assertThat(await(member.checkReadiness())).isEmpty();
     }

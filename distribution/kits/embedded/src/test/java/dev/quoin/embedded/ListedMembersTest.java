@@ -116,6 +116,23 @@ class ListedMembersTest extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
+    void twoMembersSwapTheirUrlsAndOneWithAClusterOfItsOwnIsNotReady() throws Exception {
+        List.of("a", "b").forEach(name -> urls.put(name, Host.freeUrl()));
+        startAll(this::copy).forEach(EmbeddedMember::close);
+        urls.put("a", urls.put("b", urls.get("a")));
+        EmbeddedMember a = startAll(this::copy).get(0);
+        assertThat(peerUrls(a.client())).containsExactlyInAnyOrderElementsOf(urls.values());
+
+        urls.put("c", Host.freeUrl());
+        ready(copy("c").members("c=" + urls.get("c"))).close();
+        EmbeddedMember c = closedLater(copy("c").start());
+        awaitReason(c, "another cluster than that of a, b");
+        assertThat(c.ready()).isNotDone();
+        assertThat(await(a.checkReadiness())).isEmpty();
+    }
+
+    @Test
     void nospaceEndsAfterADeletionWithoutACommand() throws Exception {
         urls.put("a", Host.freeUrl());
         Client client = ready(copy("a").flags("--quota-backend-bytes=1000000")).client();

@@ -188,7 +188,7 @@ public final class Admissions {
             boolean answering = answers.stream()
                     .anyMatch(answer -> answer.state()
                             .map(state -> state.self().id() == old.id())
-                            .orElse(answer.responded()));
+                            .orElse(answer.isStarting()));
             // A learner that only makes connections could never be promoted.
             boolean voting = !old.learner()
                     && (pipeline.connections().reachable(old.id())

@@ -86,20 +86,26 @@ public final class Departures {
             return;
         }
         pipeline.reads().whenLinearizable(failure -> {
-            if (failure == null) {
-                LOG.warn("the cluster has a quorum; deleting {}", request);
-                write(() -> {
-                    member.dependencies().disk().delete(request);
-                    ending.set(false);
-                });
-            } else if (member.loop().leader() == 0
-                    || !pipeline.connections().reachable(member.loop().leader())) {
-                LOG.warn("found {}; restarting as the only member of the cluster", request);
-                ends.reopen().run();
-            } else {
-                ending.set(false);
-            }
+            var unused = own.askListed()
+                    .thenAccept(states -> write(() -> answerForceRequest(request, failure == null, states)));
         });
+    }
+
+    private void answerForceRequest(Path request, boolean hasQuorum, List<PeerState> listed) throws IOException {
+        boolean needed = !hasQuorum && listed.stream().noneMatch(state -> own.isPeer(state) && state.leads());
+        if (needed && member.applied().get() > 0) {
+            LOG.warn("found {}; restarting as the only member of the cluster", request);
+            files.setForced(true);
+        } else {
+            LOG.warn("deleting {}: {}", request, needed ? "this member has no data yet" : "the cluster has a leader");
+        }
+        member.dependencies().disk().delete(request);
+        member.dependencies().disk().syncDirectory(member.options().directory().root());
+        if (files.isForced()) {
+            ends.reopen().run();
+        } else {
+            ending.set(false);
+        }
     }
 
     /** Reports a removal that the member has learned by asking. */

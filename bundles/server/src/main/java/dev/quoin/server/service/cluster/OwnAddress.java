@@ -13,9 +13,7 @@ import dev.quoin.server.membership.PeerState;
 import dev.quoin.server.membership.PeerUrls;
 import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.service.MemberContext;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,20 +93,28 @@ final class OwnAddress {
 
     /** The next attempt does not wait for the outcome, because Raft silently drops a change while that of another member is pending. */
     private void propose(ClusterMember recorded, List<ClusterMember> members) {
-        Optional<String> refusal = refusal(members.stream()
+        List<String> otherUrls = members.stream()
                 .filter(other -> other.id() != member.id())
                 .flatMap(other -> other.peerUrls().stream())
-                .toList());
-        if (refusal.isPresent()) {
-            obstacle = refusal.get();
+                .toList();
+        if (!isUsableBeside(otherUrls)) {
+            obstacle = "the other members could not use that; correct --initial-advertise-peer-urls";
             return;
+        }
+        List<String> urls = advertised.stream()
+                .map(url -> otherUrls.contains(url) ? respelled(url) : url)
+                .toList();
+        if (!urls.equals(advertised)) {
+            obstacle = "another member still has that URL; start it elsewhere, or remove it";
+            if (!member.options().isListed() || recorded.isAt(urls)) {
+                return;
+            }
         }
         LOG.atInfo()
                 .addKeyValue("from", recorded.peerUrls())
-                .addKeyValue("to", advertised)
+                .addKeyValue("to", urls)
                 .log("telling the cluster this member's new peer URLs");
-        byte[] context = MembershipJson.member(
-                        new ClusterMember(member.id(), advertised, recorded.learner(), "", List.of()))
+        byte[] context = MembershipJson.member(new ClusterMember(member.id(), urls, recorded.learner(), "", List.of()))
                 .getBytes(UTF_8);
 
         proposals.propose(
@@ -120,15 +126,18 @@ final class OwnAddress {
                 });
     }
 
-    private Optional<String> refusal(List<String> otherUrls) {
+    /**
+     * No two members may have the same URL, so two that have swapped their addresses would wait for each other. A leading zero in the port
+     * leads to the same address, and frees the former URL meanwhile.
+     */
+    private static String respelled(String url) {
+        return url.replaceFirst(":(\\d+)$", ":0$1");
+    }
+
+    private boolean isUsableBeside(List<String> otherUrls) {
         boolean loopback = advertised.stream().allMatch(EtcdUrls::isLocal)
                 && otherUrls.stream().noneMatch(EtcdUrls::isLocal);
-        if ((loopback && !otherUrls.isEmpty())
-                || !PeerUrls.valid(advertised, member.membership().clusterVersion())) {
-            return Optional.of("the other members could not use that; correct --initial-advertise-peer-urls");
-        }
-        return Collections.disjoint(advertised, otherUrls)
-                ? Optional.empty()
-                : Optional.of("another member still has that URL; start it elsewhere, or use 'etcdctl member update'");
+        return (!loopback || otherUrls.isEmpty())
+                && PeerUrls.valid(advertised, member.membership().clusterVersion());
     }
 }

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a member with {@code --members} or {@code --join} a voter at its current address. While it is one and has a leader, this sends
  * nothing. Otherwise it asks the listed members every second, because all that its own log names may have moved or been replaced.
+ * It also keeps asking while its cluster has only a minority of them, because the others may be a cluster too.
  */
 public final class OwnMembership {
     private static final Logger LOG = LoggerFactory.getLogger(OwnMembership.class);
@@ -40,6 +41,9 @@ public final class OwnMembership {
 
     /** What the listed members have said about a cluster without a leader, or the empty string. */
     private volatile String diagnosis = "";
+
+    /** Why it is not sure that the listed members have only this cluster, or the empty string. */
+    private volatile String split = "it is asking the listed members that its cluster lacks";
 
     OwnMembership(MemberContext member, RequestPipeline pipeline, OwnState own, Departures departures) {
         this.member = member;
@@ -78,6 +82,8 @@ public final class OwnMembership {
             return diagnosis;
         } else if (recorded == null || !own.serves()) {
             return "it has not caught up with a leader";
+        } else if (isMinorityOfList() && !split.isEmpty()) {
+            return split;
         }
         String misplaced = address.problem(recorded);
         return misplaced.isEmpty() && recorded.learner() ? "it is a learner, and waits for its promotion" : misplaced;
@@ -88,13 +94,18 @@ public final class OwnMembership {
         return problem().isEmpty() && !promotion.isAsking();
     }
 
+    private boolean isMinorityOfList() {
+        return member.options().isListed()
+                && 2 * member.membership().voters().size() <= own.listedUrls().size();
+    }
+
     private void check() {
         String problem = problem();
         log.waitingFor(problem);
         if (member.options().isListed()) {
             departures.lookForForceRequest();
         }
-        if (problem.isEmpty() && member.loop().leader() != 0) {
+        if (problem.isEmpty() && member.loop().leader() != 0 && !isMinorityOfList()) {
             diagnosis = "";
         } else if (round.isDone()) {
             round = own.askListed().thenCompose(this::reconnect);
@@ -102,7 +113,12 @@ public final class OwnMembership {
     }
 
     private CompletableFuture<Void> reconnect(List<PeerState> listed) {
-        diagnosis = diagnose(listed);
+        String foreign = names(listed, own.get(member.id())::isApartFrom);
+        split = foreign.isEmpty()
+                ? ""
+                : "its data is of another cluster than that of " + foreign
+                        + "; empty the data directories of the wrong one";
+        diagnosis = split.isEmpty() ? diagnose(listed) : split;
         List<PeerState> peers = listed.stream()
                 .filter(state -> own.isPeer(state)
                         && !member.membership().removed(state.self().id()))
@@ -127,10 +143,7 @@ public final class OwnMembership {
 
     private String diagnose(List<PeerState> listed) {
         String empty = names(listed, state -> !state.hasData());
-        String foreign = names(listed, state -> state.hasData() && state.clusterId() != member.clusterId());
-        if (!foreign.isEmpty()) {
-            return "its data is of another cluster than that of " + foreign + "; check --data-dir";
-        }
+
         return empty.isEmpty()
                 ? ""
                 : "the cluster has no leader, and there is no data on " + empty + ". "
