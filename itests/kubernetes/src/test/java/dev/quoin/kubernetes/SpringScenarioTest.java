@@ -9,6 +9,7 @@ import dev.quoin.itests.support.Http;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,6 +145,8 @@ final class SpringScenarioTest {
     private void count(String host) {
         try {
             numbers.add(next(host));
+        } catch (ConnectException expected) {
+            // No pod is ready. The request was not sent, so it cannot account for a missing number.
         } catch (IOException | NumberFormatException e) {
             failures.add(e.toString());
         }
