@@ -70,7 +70,7 @@ record ReplicatedState(
         AuthStore auth =
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
         return SafeCaller.closeOnFailure(
-                auth::close,
+                auth,
                 () -> open(booted, dependencies.keyValues(), options, auth, logins, flags.clientCertAuth(), checks));
     }
 
