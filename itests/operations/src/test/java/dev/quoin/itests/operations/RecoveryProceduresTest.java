@@ -128,7 +128,9 @@ final class RecoveryProceduresTest {
                     file, Files.readString(file, ISO_8859_1).replace(key, "x".repeat(key.length())), ISO_8859_1);
         }
         victim.launch();
-        Await.until("the start or its refusal", () -> victim.hasExited() || victim.printed("ready to serve"));
+        Await.until(
+                "the start or its refusal",
+                () -> victim.hasExited() || victim.log().contains("ready to serve"));
         if (engine.equals("memory") && victim.hasExited()) {
             // The record lies between its checkpoint and its newest snapshot.
             assertThat(victim.log()).contains("run etcdutl rebuild");
