@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -151,6 +152,25 @@ final class ElectionTest {
         list(FIRST);
         Await.until("the leader", () -> leaders.contains(FIRST));
         assertThat(observing).isNotDone();
+    }
+
+    @Test
+    void aWaiterGivesItsLeaseUpWhenItsReadsHaveNoAnswer() throws Exception {
+        client.store.connection.settings.checkInterval = Duration.ofMillis(1);
+        CompletableFuture<Ownership> waiter =
+                client.mutex("e", Duration.ofSeconds(1)).lockAsync();
+        member.next(LeaseGrpc.getLeaseGrantMethod())
+                .answer(LeaseGrantResponse.newBuilder()
+                        .setID(OWN.getLease())
+                        .setTTL(3600)
+                        .build());
+        ahead(FIRST);
+        member.next(LeaseGrpc.getLeaseRevokeMethod()).answer(LeaseRevokeResponse.getDefaultInstance());
+        answer(range(), range());
+        list();
+        assertThat(member.next(LeaseGrpc.getLeaseGrantMethod()).request.getTTL())
+                .isOne();
+        assertThat(waiter).isNotDone();
     }
 
     private CompletableFuture<Ownership> campaign() throws InterruptedException {

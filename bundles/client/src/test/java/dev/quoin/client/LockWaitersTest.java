@@ -161,4 +161,21 @@ final class LockWaitersTest extends EtcdFixture {
         client.lock("m", lease).join().close();
         assertThat(client.lock("m", lease).join().isHeld()).isTrue();
     }
+
+    @Test
+    void aRequestWhoseLeaseIsLateIsNotOvertaken() throws Exception {
+        CompletableFuture<Ownership> first =
+                holdingFirst(LeaseGrantRequest.class::isInstance).mutex("m").lockAsync();
+        var grant = held.take();
+        CompletableFuture<Ownership> second =
+                holdingFirst(LeaseGrantRequest.class::isInstance).mutex("m").lockAsync();
+        var early = held.take();
+        early.send().join();
+        early.reply();
+        client.put("later", "").join();
+        grant.pass();
+        awaitKeys("m/", 2);
+        assertThat(second).isNotDone();
+        assertThat(first.join().isHeld()).isTrue();
+    }
 }

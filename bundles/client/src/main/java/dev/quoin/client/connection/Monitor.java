@@ -55,7 +55,7 @@ final class Monitor {
             BiPredicate<Endpoint, Endpoint> swap,
             Transport transport,
             Settings settings) {
-        redialer = new Redialer(transport, settings.monitorTick.toNanos(), swap);
+        redialer = new Redialer(transport, swap);
         this.endpoints = endpoints;
         this.transport = transport;
         tickNanos = settings.monitorTick.toNanos();

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tries a new connection while none of a client's endpoints serves, because an address may lead to several members. There is one
- * such spare at a time, and it carries only a probe until it replaces the old connection. Only the monitor's tick calls this.
+ * Tries a new connection while none of a client's endpoints serves, because an address may lead to several members. Such a spare
+ * carries only a probe until it replaces the old connection. A further try does not end the last ones, which a distant or busy
+ * member may be about to answer. Only the monitor's tick calls this.
  */
 final class Redialer {
     /** A balancer may choose the stalled member again, so the first tries follow each other in time to keep a lease. */
@@ -19,25 +19,30 @@ final class Redialer {
     private static final int PAUSE_TICKS_MIN = 4;
     private static final int PAUSE_TICKS_MAX = 64;
 
-    /** TCP, TLS, HTTP/2 and the probe take so many round trips at most, which a spare to a distant cluster must be given. */
-    private static final int ROUND_TRIPS = 6;
+    private static final int SPARES_MAX = 3;
 
-    private record Spare(Endpoint stalled, Endpoint fresh) {}
+    private static final class Spare {
+        final Endpoint stalled;
+        final Endpoint fresh;
+        boolean probed;
+
+        Spare(Endpoint stalled, Endpoint fresh) {
+            this.stalled = stalled;
+            this.fresh = fresh;
+        }
+    }
 
     private final Transport transport;
-    private final long tickNanos;
     private final BiPredicate<Endpoint, Endpoint> swap;
 
     /** The replaced connections that still have open attempts. */
     final List<Endpoint> retired = new ArrayList<>();
 
-    private @Nullable Spare spare;
-    private boolean probed;
+    private final List<Spare> spares = new ArrayList<>();
     private int tries;
     private int pauseTicks;
 
-    Redialer(Transport transport, long tickNanos, BiPredicate<Endpoint, Endpoint> swap) {
-        this.tickNanos = tickNanos;
+    Redialer(Transport transport, BiPredicate<Endpoint, Endpoint> swap) {
         this.transport = transport;
         this.swap = swap;
     }
@@ -51,34 +56,40 @@ final class Redialer {
     void tick(List<Endpoint> stalled, BiPredicate<Endpoint, Endpoint> isBetter) {
         pauseTicks = Math.max(0, pauseTicks - 1);
         retired.removeIf(endpoint -> endpoint.attempts.isEmpty());
-        Spare tried = spare;
-        if (tried != null && !stalled.contains(tried.stalled())) {
-            discard();
-        } else if (tried != null && tried.fresh().isConnected() && !probed) {
-            probed = true;
-            var unused = tried.fresh().probe(Endpoint.Probe.READ);
-        } else if (tried != null && tried.fresh().isConnected() && !tried.fresh().unconfirmed) {
-            if (isBetter.test(tried.fresh(), tried.stalled()) && swap.test(tried.stalled(), tried.fresh())) {
-                spare = null;
-                retired.add(tried.stalled());
-                hangUp(tried.stalled());
+        boolean passed = false;
+        for (Spare spare : List.copyOf(spares)) {
+            if (!stalled.contains(spare.stalled) || spare.fresh.probeFailed) {
+                discard(spare);
+            } else if (spare.fresh.isConnected() && !spare.probed) {
+                spare.probed = true;
+                var unused = spare.fresh.probe(Endpoint.Probe.READ);
+            } else if (spare.probed && spare.fresh.isConnected() && !spare.fresh.unconfirmed) {
+                passed = true;
+                if (isBetter.test(spare.fresh, spare.stalled) && swap.test(spare.stalled, spare.fresh)) {
+                    spares.remove(spare);
+                    retired.add(spare.stalled);
+                    hangUp(spare.stalled);
+                    return;
+                }
             }
-        } else if (pauseTicks == 0 && !stalled.isEmpty()) {
-            discard();
+        }
+        if (pauseTicks == 0 && !passed && !stalled.isEmpty()) {
+            if (spares.size() == SPARES_MAX) {
+                discard(spares.get(0));
+            }
             dial(stalled.get(tries % stalled.size()));
         }
     }
 
     private void dial(Endpoint stalled) {
         tries++;
-        long first = Math.max(PAUSE_TICKS_MIN, ROUND_TRIPS * stalled.lastRead.nanos() / tickNanos);
-        int pause = (int) Math.min(PAUSE_TICKS_MAX, Math.scalb((double) first, Math.max(0, tries - QUICK_TRIES)));
+        int pause =
+                (int) Math.min(PAUSE_TICKS_MAX, Math.scalb((double) PAUSE_TICKS_MIN, Math.max(0, tries - QUICK_TRIES)));
         pauseTicks = pause - ThreadLocalRandom.current().nextInt(pause / PAUSE_TICKS_MIN);
         Channel channel = transport.dialAgain(stalled.channel);
         if (channel != null) {
             Endpoint fresh = new Endpoint(channel);
-            spare = new Spare(stalled, fresh);
-            probed = false;
+            spares.add(new Spare(stalled, fresh));
             var unused = fresh.isConnected();
         }
     }
@@ -90,13 +101,14 @@ final class Redialer {
     }
 
     void discard() {
-        if (spare != null) {
-            spare.fresh().cancelProbe();
-            // An orderly shutdown would wait for a connection that a silent member never completes.
-            ((ManagedChannel) spare.fresh().channel).shutdownNow();
-            transport.hangUp(spare.fresh().channel);
-            spare = null;
-        }
+        List.copyOf(spares).forEach(this::discard);
+    }
+
+    private void discard(Spare spare) {
+        spares.remove(spare);
+        hangUp(spare.fresh);
+        // An orderly shutdown would wait for a connection that a silent member never completes.
+        ((ManagedChannel) spare.fresh.channel).shutdownNow();
     }
 
     private void hangUp(Endpoint endpoint) {

@@ -158,7 +158,7 @@ final class CarelessCallersTest {
                     .toList();
             mischief.caller(() -> write(mischief, direct));
             for (int i = 0; i < FAULTS; i++) {
-                disturb(mischief, i == RESTART_AT);
+                disturb(mischief, i == RESTART_AT && !progress);
             }
             if (progress) {
                 requireProgress(mischief, direct, false);

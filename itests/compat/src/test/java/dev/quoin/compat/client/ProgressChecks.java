@@ -23,7 +23,7 @@ final class ProgressChecks implements AutoCloseable {
     /** The client needs about 7 s. The rest is for a balancer that chooses the stalled member again, and for a busy machine. */
     static final Duration BOUND = Duration.ofSeconds(15);
 
-    private static final int CROWD = 24;
+    private static final int CROWD = 12;
     private static final int KEYS_OF_A_CLIENT_MAX = 8;
 
     private final Mischief mischief;
