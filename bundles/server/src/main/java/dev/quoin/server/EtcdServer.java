@@ -177,7 +177,7 @@ final class EtcdServer implements AutoCloseable {
                 peers::allActive,
                 () -> loop().trimLog(state.store().sizeInUse()));
         integrity.start(timer);
-        timer.every(LOOK_MILLIS, this::stopIfStoreFailed);
+        timer.every(LOOK_MILLIS, this::checkStore);
         timer.every(LOOK_MILLIS, this::lookForDatabase);
         timer.every(LOOK_MILLIS, clusterMeters);
         timer.every(LogRefill.INTERVAL_MILLIS, refill);
@@ -319,11 +319,13 @@ final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** The next write would stop the member too, but an idle member would stay ready until then. */
-    private void stopIfStoreFailed() {
+    /** After a failure, the next write would stop the member too, but an idle member would stay ready until then. */
+    private void checkStore() {
         BackendException failure = state.store().failure();
         if (failure != null) {
             events.fatal("the storage engine has failed", failure);
+        } else if (ready()) {
+            services.kv().growth().run();
         }
     }
 

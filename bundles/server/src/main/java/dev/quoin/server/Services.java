@@ -98,7 +98,7 @@ final class Services {
         v2.start();
         auth.start();
         cluster.start(ready);
-        kv.start(ready);
+
         maintenance.start(ready);
         kv.scheduleCompaction(member.options().compaction());
     }

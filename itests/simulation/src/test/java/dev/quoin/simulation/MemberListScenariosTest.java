@@ -275,6 +275,33 @@ class MemberListScenariosTest {
     }
 
     @Test
+    void aFollowerAdmitsACopyWhileTheLeaderLacksTheListAndDemandsAToken() {
+        create(3);
+        DistantCluster cluster = new DistantCluster(world);
+        Machine leader = cluster.leader();
+        cluster.call(leader, "UserAdd", "name: 'root' password: 'plum'");
+        cluster.call(leader, "UserGrantRole", "user: 'root' role: 'root'");
+        cluster.call(leader, "AuthEnable", "");
+        for (Machine follower : cluster.followers()) {
+            follower.crash(Crash.KEEP_UNSYNCED);
+            follower.commission(Copies.flags(copies.machines()), 0);
+            copies.awaitAllVoting();
+        }
+        cluster.followers().get(0).loseDisk(100);
+        copies.awaitAllVoting();
+        assertThat(world.leader()).isSameAs(leader);
+    }
+
+    @Test
+    void nospaceStaysWhileTheLiveKeysNearlyFillTheStore() {
+        start(3, Map.of("quota$_$backend$_$bytes", 40_000L));
+        IntStream.range(0, 192).forEach(i -> put("new" + i).join());
+        assertThat(put("large".repeat(1_000))).isCompletedExceptionally();
+        assertNothingIsWrittenForAMinute();
+        assertThat(first().alarms()).isNotEmpty();
+    }
+
+    @Test
     void nospaceEndsByItselfWhenThereIsRoom() {
         start(3, Map.of("quota$_$backend$_$bytes", 20_000L));
         fill(i -> "overwritten");

@@ -8,6 +8,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.AuthRequests;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.membership.ClusterMember;
@@ -157,7 +158,7 @@ public final class Admissions {
         ClusterMember known = membership.member(newcomer.id());
         if (known != null) {
             return known.learner() && hasData && known.name().equals(newcomer.name())
-                    ? change(done -> promotions.promote(known.id(), "", (members, failure) -> done.accept(failure)))
+                    ? promote(known)
                     : completedFuture("");
         } else if (hasData || membership.removed(newcomer.id())) {
             return completedFuture("its ID is no member's");
@@ -181,6 +182,16 @@ public final class Admissions {
                 .findFirst()
                 .map(other -> removeIfLost(other, newcomer, " is joining first"))
                 .orElseGet(() -> completedFuture(refusal + "; see 'etcdctl member list'"));
+    }
+
+    /** A leader without the list may demand root's token. A follower goes by the learner's client URLs, which it publishes once it follows the leader. */
+    private CompletableFuture<String> promote(ClusterMember learner) {
+        if (member.loop().leading()) {
+            return change(done -> promotions.promote(learner.id(), "", (members, failure) -> done.accept(failure)));
+        }
+        return learner.clientUrls().isEmpty()
+                ? completedFuture(EtcdError.LEARNER_NOT_READY.text())
+                : propose(ConfChangeType.ADD_NODE, learner.id(), MembershipJson.promotion(learner.id()));
     }
 
     private CompletableFuture<String> removeIfLost(ClusterMember old, ClusterMember newcomer, String role) {

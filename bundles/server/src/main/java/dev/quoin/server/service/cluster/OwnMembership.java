@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,7 +128,7 @@ public final class OwnMembership {
             if (peer.removal() != Removal.NONE) {
                 departures.learnedOfRemoval();
             } else if (member.transport().activeSince(peer.self().id()) == 0) {
-                member.transport().putPeer(peer.self().id(), peer.self().peerUrls());
+                dial(peer.self());
             }
         }
         // A member that needs a snapshot catches up only after the leader has its address.
@@ -139,6 +140,18 @@ public final class OwnMembership {
                 .findFirst()
                 .map(PeerState::members)
                 .orElse(local));
+    }
+
+    /** The recorded URLs stay, because a member that returns to them changes nothing in the log. */
+    private void dial(ClusterMember reported) {
+        Stream<String> recorded = Stream.ofNullable(member.membership().member(reported.id()))
+                .flatMap(known -> known.peerUrls().stream());
+        member.transport()
+                .putPeer(
+                        reported.id(),
+                        Stream.concat(reported.peerUrls().stream(), recorded)
+                                .distinct()
+                                .toList());
     }
 
     private String diagnose(List<PeerState> listed) {

@@ -3,11 +3,9 @@ package dev.quoin.server.service.kv;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
-import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
-import java.util.function.BooleanSupplier;
 
 /** Builds the KV and Watch services, and runs automatic compaction. */
 public final class KvModule {
@@ -16,7 +14,6 @@ public final class KvModule {
     private final Watches watches;
     private final AutoCompaction autoCompaction;
     private final StoreGrowth growth;
-    private final MemberExecutors.Timer timer;
 
     public KvModule(MemberContext member, RequestPipeline pipeline, TxnApplier txns, SlowRequests slow) {
         keyValues = new KeyValues(
@@ -43,16 +40,6 @@ public final class KvModule {
                         pipeline.proposals(),
                         member.clock()));
         growth = new StoreGrowth(member, pipeline, autoCompaction);
-        timer = pipeline.timer();
-    }
-
-    /** Schedules the check of the store's growth, which runs only while {@code ready} is true. */
-    public void start(BooleanSupplier ready) {
-        timer.every(StoreGrowth.INTERVAL_MILLIS, () -> {
-            if (ready.getAsBoolean()) {
-                growth.run();
-            }
-        });
     }
 
     public StoreGrowth growth() {

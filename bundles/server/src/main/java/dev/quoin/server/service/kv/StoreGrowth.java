@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * disarms the quota's alarm once there is room. A member that nobody compacts warns when it is half full. The timer's thread.
  */
 public final class StoreGrowth {
-    static final long INTERVAL_MILLIS = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreGrowth.class);
     private static final double WARNING_SHARE = 0.5;
@@ -63,7 +62,8 @@ public final class StoreGrowth {
         return warning;
     }
 
-    void run() {
+    /** Call it every second while the member serves. */
+    public void run() {
         warnUnlessCompacted();
         List<AlarmMember> alarms = member.alarms().get(AlarmType.NOSPACE);
         if (alarms.isEmpty() || pending.get() > 0) {
@@ -100,9 +100,10 @@ public final class StoreGrowth {
 
     /**
      * As in etcd, a compaction keeps the deletions of its own revision, so the keys of the last deletion still take their room in the index.
-     * No client can add the revision that frees them while the alarm refuses puts. The next write that does not fit raises the alarm again.
+     * No client can add the revision that frees them while the alarm refuses puts. So the alarm is lifted for one put.
      */
     private void addRevision(List<AlarmMember> alarms) {
+        boolean temporary = alarms.stream().allMatch(member.alarms()::temporary);
         for (AlarmMember alarm : alarms) {
             propose(
                     entry().setAlarm(AlarmRequest.newBuilder()
@@ -117,7 +118,12 @@ public final class StoreGrowth {
             if (outcome.response() instanceof DeleteRangeResponse deleted && deleted.getDeleted() > 0) {
                 ownRevision = deleted.getHeader().getRevision();
             }
-            done.complete(outcome);
+            Runnable raised = () -> done.complete(outcome);
+            if (temporary) {
+                pipeline.noSpace().raiseUnlessQuorumHasRoom(raised);
+            } else {
+                pipeline.noSpace().raiseThen(raised);
+            }
         });
     }
 
