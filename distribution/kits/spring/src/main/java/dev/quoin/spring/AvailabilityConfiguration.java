@@ -49,6 +49,7 @@ class AvailabilityConfiguration {
         if (!properties.readiness().enabled()) {
             return new AvailabilityMonitor(publisher, Optional::empty);
         }
+        UnpublishedNames names = UnpublishedNames.of(properties);
         return new AvailabilityMonitor(publisher, () -> {
             List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
             members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
@@ -58,7 +59,7 @@ class AvailabilityConfiguration {
                 clients.ifUnique(
                         client -> checks.addAll(List.of(Checks.read(client), Checks.alarms(client, "CORRUPT"))));
             }
-            return Checks.firstProblem(checks);
+            return names.unlessExcused(Checks.firstProblem(checks));
         });
     }
 
