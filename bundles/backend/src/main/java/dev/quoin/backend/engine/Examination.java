@@ -86,7 +86,7 @@ public final class Examination {
             // Never a DamagedStoreException, for which the member would replace its real store.
             throw new EngineFaultException(
                     "the storage engine " + factory.name() + " failed its examination " + examination.stage + ": "
-                            + FailureText.of(e) + "; the store is unchanged, so use another version or another engine",
+                            + FailureText.of(e) + "; use another version or another engine",
                     e);
         }
         log.info(
