@@ -26,7 +26,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -70,29 +72,32 @@ final class CarelessCallersTest {
     @Seeded(count = 1)
     @Tag("long")
     void onQuoin(long seed) throws Exception {
-        run(Server.Kind.QUOIN, seed);
+        run(seed);
     }
 
     @Seeded(count = 1)
     void onEtcd(long seed) throws Exception {
-        run(Server.Kind.ETCD, seed);
+        run(seed);
     }
 
     @Seeded(count = 1)
     @Tag("long")
     void progressOnQuoin(long seed) throws Exception {
-        progress = true;
-        run(Server.Kind.QUOIN, seed);
+        run(seed);
     }
 
     @Seeded(count = 1)
     @Tag("long")
     void progressOnEtcd(long seed) throws Exception {
-        progress = true;
-        run(Server.Kind.ETCD, seed);
+        run(seed);
     }
 
-    private void start(Server.Kind kind) throws IOException {
+    /** The cluster serves all seeds, so its start does not count towards the time limit of the first. */
+    @BeforeEach
+    void start(TestInfo test) throws IOException {
+        String name = test.getTestMethod().orElseThrow().getName();
+        Server.Kind kind = name.endsWith("Quoin") ? Server.Kind.QUOIN : Server.Kind.ETCD;
+        progress = name.startsWith("progress");
         Path key = Files.writeString(
                 directory.resolve("jwt.key"), UUID.randomUUID().toString());
         String[] flags = progress
@@ -130,10 +135,8 @@ final class CarelessCallersTest {
         return progress ? Client.builder().credentials("root", "secret") : Client.builder();
     }
 
-    private void run(Server.Kind kind, long seed) throws Exception {
-        if (cluster == null) {
-            start(kind);
-        }
+    private void run(long seed) throws Exception {
+
         ExecutorService fewThreads = Executors.newFixedThreadPool(2);
         try (Mischief mischief = new Mischief(seed);
                 Client direct =
