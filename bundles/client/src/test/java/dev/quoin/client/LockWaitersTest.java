@@ -1,6 +1,7 @@
 package dev.quoin.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.lock.ClaimFuture;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What crowds and brief requests cost the cluster, and that they get their turn. */
@@ -177,5 +179,27 @@ final class LockWaitersTest extends EtcdFixture {
         awaitKeys("m/", 2);
         assertThat(second).isNotDone();
         assertThat(first.join().isHeld()).isTrue();
+    }
+
+    @Test
+    void briefRequestsThatHaveGivenUpKeepNobodyOut() throws Exception {
+        Ownership first = direct.mutex("m", LONG).lock();
+        Mutex mutex = client.mutex("m");
+        var attempts = Stream.generate(() -> mutex.request(Patience.atMost(0)))
+                .limit(20)
+                .toList();
+        Await.until("the refusals", () -> attempts.stream().allMatch(CompletableFuture::isCancelled));
+        first.close();
+        assertThat(mutex.tryLock()).isPresent();
+    }
+
+    @Test
+    void anInterruptEndsEvenAReentryButNoPlainAttempt() {
+        Lock lock = client.mutex("m").asLock();
+        Thread.currentThread().interrupt();
+        assertThat(lock.tryLock()).isTrue();
+        assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> lock.tryLock(1, TimeUnit.MINUTES)).isInstanceOf(InterruptedException.class);
     }
 }
