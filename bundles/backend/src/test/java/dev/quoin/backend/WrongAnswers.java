@@ -12,8 +12,11 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Makes a sound engine answer wrongly about revisions, without an exception. */
@@ -21,7 +24,7 @@ final class WrongAnswers {
 
     private WrongAnswers() {}
 
-    /** @param fault names the wrong answer that is due now: loses, keeps, reorders, truncates or forgets; any other text for none */
+    /** @param fault names the wrong answer that is due now: loses, keeps, reorders, truncates, reuses, races or forgets; any other text for none */
     static Backend open(BackendFactory sound, Path directory, Supplier<String> fault) throws BackendException {
         Path files = fault.get().equals("forgets")
                 ? directory.resolve(UUID.randomUUID().toString())
@@ -31,6 +34,7 @@ final class WrongAnswers {
     }
 
     private static <T> T wrap(Class<T> type, T sound, Supplier<String> fault) {
+        AtomicReference<Object> position = new AtomicReference<>();
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     Object first = arguments == null ? null : arguments[0];
@@ -44,11 +48,18 @@ final class WrongAnswers {
                         return null;
                     } else if (call.equals("truncates append") && arguments[2] instanceof byte[] value) {
                         arguments[2] = Arrays.copyOf(value, value.length - 1);
+                    } else if (call.equals("races get")) {
+                        // It seeks and then reads, with one position for all of a snapshot's readers.
+                        position.set(arguments[1]);
+                        LockSupport.parkNanos(1_000);
+                        arguments[1] = position.get();
                     }
                     try {
                         Object result = method.invoke(sound, arguments);
                         if (call.equals("reorders scan")) {
                             return reversed((BackendSnapshot.Cursor) result);
+                        } else if (call.equals("reuses scan")) {
+                            return reusing((BackendSnapshot.Cursor) result);
                         }
                         return result instanceof BackendSnapshot state
                                 ? wrap(BackendSnapshot.class, state, fault)
@@ -57,6 +68,20 @@ final class WrongAnswers {
                         throw e.getCause();
                     }
                 }));
+    }
+
+    /** Returns each key and value in the array of the last one of that length. */
+    private static Object reusing(BackendSnapshot.Cursor sound) {
+        Map<String, byte[]> buffers = new HashMap<>();
+        Class<?> type = BackendSnapshot.Cursor.class;
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            Object result = method.invoke(sound, arguments);
+            if (result instanceof byte[] bytes) {
+                result = buffers.computeIfAbsent(method.getName() + bytes.length, unused -> new byte[bytes.length]);
+                System.arraycopy(bytes, 0, result, 0, bytes.length);
+            }
+            return result;
+        });
     }
 
     private static BackendSnapshot.Cursor reversed(BackendSnapshot.Cursor sound) throws BackendException {

@@ -18,11 +18,13 @@ import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
+import dev.quoin.gocompat.os.SystemErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +77,8 @@ class WrongEngineTest extends ThreeEngines {
         "keeps, get returns a deleted record",
         "reorders, a wrong order",
         "truncates, get returns a wrong value",
+        "reuses, scan changes an array that it has returned",
+        "races, in a snapshot from before a batch",
         "forgets, after it was reopened: get misses a record"
     })
     void theExaminationRefusesIt(String answer, String finding) throws Exception {
@@ -82,6 +86,24 @@ class WrongEngineTest extends ThreeEngines {
         offer.register(new GuardedFactory(wrong));
         try (StateStore store = filled()) {
             assertRefused(store, active.switchTo("other", null, progress -> {}), 2, "failed its examination", finding);
+        }
+    }
+
+    /** An engine that reads its log and then truncates it answers correctly until it is opened once more. */
+    @Test
+    void theExaminationRefusesAnEngineThatDestroysItsFilesWhenItReopensThem() throws Exception {
+        fault = "no files";
+        AtomicInteger closings = new AtomicInteger();
+        other.afterClose = () -> {
+            if (closings.incrementAndGet() == 2) {
+                other.stored(root.resolve("backend/examination/store"))
+                        .of(Bucket.KEY)
+                        .pollFirstEntry();
+            }
+        };
+        offer.register(new GuardedFactory(wrong));
+        try (StateStore store = filled()) {
+            assertRefused(store, active.switchTo("other", null, progress -> {}), 2, "reopened: get misses a record");
         }
     }
 
@@ -149,14 +171,22 @@ class WrongEngineTest extends ThreeEngines {
         }
     }
 
-    @Test
-    void aMemberStartsOnADiskThatIsTooFullForTheExamination() throws Exception {
+    /** An engine that preallocates its files may need more space than the member expects. */
+    @ParameterizedTest
+    @CsvSource({"1, true, 0", "40, true, 1", "40, false, 1"})
+    void aMemberStartsOnADiskThatIsTooFullForTheExamination(long freeMebibytes, boolean classified, int writes)
+            throws Exception {
         leaveStoreToNewVersion();
-        usable = 1 << 20;
+        usable = freeMebibytes << 20;
+        AtomicInteger attempts = new AtomicInteger();
         other.trouble = () -> {
-            throw new NoSpaceException("full", new IOException());
+            attempts.incrementAndGet();
+            throw classified
+                    ? new NoSpaceException("full", new IOException())
+                    : new BackendException("cannot write", SystemErrors.diskFull());
         };
         try (StateStore store = active.open(root)) {
+            assertThat(attempts).hasValue(writes);
             assertThat(Transactions.lastOf(store)).isEqualTo(2);
         }
     }

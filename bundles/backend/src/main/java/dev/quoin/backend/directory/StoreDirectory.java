@@ -3,6 +3,7 @@ package dev.quoin.backend.directory;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.DamagedStoreException;
+import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.backend.engine.Examination;
@@ -140,11 +141,16 @@ public final class StoreDirectory {
 
     /** Opens an engine in a directory that is not open yet, and creates the directory if it is missing. */
     public OpenEngine open(GuardedFactory factory, String directory) throws BackendException {
-        if (!factory.isTrusted() && !hasRoomToExamine()) {
+        try {
+            if (!factory.isTrusted() && hasRoomToExamine()) {
+                examine(factory);
+            }
+        } catch (NoSpaceException e) {
+            log.debug("the examination ran out of space", e);
+        }
+        if (!factory.isTrusted()) {
             // A member on a full disk must start, so that its store can be compacted.
             log.warn("the disk is too full to examine the storage engine {}; using it as it is", factory.name());
-        } else {
-            examine(factory);
         }
         return open(factory, directory, true);
     }

@@ -13,6 +13,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.backend.checksum.RecordChecksum;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.gocompat.os.SystemErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,10 +26,12 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +46,10 @@ public final class Examination {
 
     private static final Logger log = LoggerFactory.getLogger(Examination.class);
 
+    /** An engine that damages its files when it opens them may answer correctly until the next time. */
+    private static final int REOPENINGS = 2;
+
+    private static final int CAUSES_MAX = 16;
     private static final int ROUNDS = 4;
     private static final int SMALL_BATCH_REVISIONS = 200;
 
@@ -80,9 +87,16 @@ public final class Examination {
             examination.examine();
         } catch (EngineMissingException | NoSpaceException e) {
             throw e;
-        } catch (FileSystemException e) {
-            throw new BackendException("cannot use " + scratch + ": " + FailureText.of(e, scratch), e);
         } catch (IOException | RuntimeException e) {
+            if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .limit(CAUSES_MAX)
+                    .anyMatch(SystemErrors::isDiskFull)) {
+                throw new NoSpaceException(
+                        "the disk is too full to examine the storage engine " + factory.name() + "; free some space",
+                        e);
+            } else if (e instanceof FileSystemException refused) {
+                throw new BackendException("cannot use " + scratch + ": " + FailureText.of(refused, scratch), e);
+            }
             // Never a DamagedStoreException, for which the member would replace its real store.
             throw new EngineFaultException(
                     "the storage engine " + factory.name() + " failed its examination " + examination.stage + ": "
@@ -110,7 +124,7 @@ public final class Examination {
             compare(engine);
             compareFiles(engine);
         }
-        if (factory.durable()) {
+        for (int i = 0; factory.durable() && i < REOPENINGS; i++) {
             stage = "after it was reopened";
             try (Backend engine = open("store")) {
                 compare(engine);
@@ -124,12 +138,13 @@ public final class Examination {
         return factory.open(scratch.resolve(name));
     }
 
-    /** Applies a batch while another thread reads the state before it, which must not change. */
+    /** Applies a batch while two other threads read the state before it, which must not change. */
     private void round(Backend engine, int revisions, Durability durability) throws BackendException {
         ModelStore before = model.copy();
         stage = "in a batch";
         try (BackendSnapshot earlier = engine.snapshot()) {
-            CompletableFuture<Optional<Throwable>> read = compareInBackground(before, earlier);
+            CompletableFuture<Optional<Throwable>> read = compareInBackground(before, earlier)
+                    .thenCombine(compareInBackground(before, earlier), (first, second) -> first.or(() -> second));
             try {
                 engine.apply(nextBatch(engine.valueBytesMax(), revisions), durability);
                 engine.reclaim();

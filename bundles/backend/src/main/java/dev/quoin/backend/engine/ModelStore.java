@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What an engine must hold after the batches of an {@link Examination}. */
@@ -73,6 +74,7 @@ final class ModelStore {
             throws BackendException {
         Map<byte[], byte[]> range =
                 to == null ? records(bucket).tailMap(from) : records(bucket).subMap(from, to);
+        List<byte[]> kept = new ArrayList<>();
         try (BackendSnapshot.Cursor cursor = state.scan(bucket, from, to)) {
             for (Map.Entry<byte[], byte[]> expected : range.entrySet()) {
                 require(cursor.next(), bucket, "scan ends early");
@@ -81,9 +83,16 @@ final class ModelStore {
                         bucket,
                         "scan returns a wrong key, or a wrong order");
                 require(Arrays.equals(cursor.value(), expected.getValue()), bucket, "scan returns a wrong value");
+                kept.add(cursor.key());
+                kept.add(cursor.value());
             }
             require(!cursor.next(), bucket, "scan returns too many records");
         }
+        // A copy of the store keeps the arrays, so a member could never leave an engine that reuses them.
+        Object[] arrays = range.entrySet().stream()
+                .flatMap(record -> Stream.of(record.getKey(), record.getValue()))
+                .toArray();
+        require(Arrays.deepEquals(kept.toArray(), arrays), bucket, "scan changes an array that it has returned");
     }
 
     private void compareLengths(BackendSnapshot state, Bucket bucket) throws BackendException {
