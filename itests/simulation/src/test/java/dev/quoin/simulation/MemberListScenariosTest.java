@@ -180,7 +180,8 @@ class MemberListScenariosTest {
         start(3, Map.of());
         MemberRemoveRequest removal =
                 MemberRemoveRequest.newBuilder().setID(copy(2).member().id()).build();
-        this.<MemberRemoveResponse>call(reply -> first().cluster().remove(Caller.LOCAL, removal, reply));
+        this.<MemberRemoveResponse>call(reply -> first().cluster().remove(Caller.LOCAL, removal, reply))
+                .join();
         assertNothingIsWrittenForAMinute();
         assertThat(copy(2).removed()).isTrue();
         assertThat(first().members()).hasSize(2);
