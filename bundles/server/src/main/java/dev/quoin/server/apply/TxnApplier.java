@@ -69,6 +69,7 @@ public final class TxnApplier {
                 op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision())));
         LazyTxnResponse answer = new LazyTxnResponse(path.succeeded());
         answer.header(headers.at(revision));
+        boolean complete = false;
         try {
             for (RequestOp op : path.branch()) {
                 RangeRequest request = op.getRequestRange();
@@ -79,9 +80,11 @@ public final class TxnApplier {
                                 request.getRevision() > 0 ? request.getRevision() : revision);
                 answer.add(op.getRequestCase(), Listing.of(range, query(request), Headers.inner(revision)));
             }
-        } catch (CompactedException | FutureRevisionException | BackendException | RuntimeException e) {
-            answer.close();
-            throw e;
+            complete = true;
+        } finally {
+            if (!complete) {
+                answer.close();
+            }
         }
         return answer;
     }
@@ -156,6 +159,7 @@ public final class TxnApplier {
     private LazyTxnResponse execute(TxnPath path, Operations operations) throws MemberException, BackendException {
         LazyTxnResponse answer = new LazyTxnResponse(path.succeeded());
         int nested = 0;
+        boolean complete = false;
         try {
             for (RequestOp op : path.branch()) {
                 LazyResponse next =
@@ -169,9 +173,11 @@ public final class TxnApplier {
                         };
                 answer.add(op.getRequestCase(), next);
             }
-        } catch (MemberException | BackendException | RuntimeException e) {
-            answer.close();
-            throw e;
+            complete = true;
+        } finally {
+            if (!complete) {
+                answer.close();
+            }
         }
         return answer;
     }

@@ -72,7 +72,7 @@ public final class Delivery<T extends MessageLite> implements Runnable {
         } catch (MemberException | CompactedException | BackendException | RuntimeException e) {
             fail(ReadFailures.of(e));
             return;
-        } catch (LinkageError e) {
+        } catch (Error e) {
             // The caller fails the reply. An open range would hold back the next compaction.
             answer.close();
             throw e;

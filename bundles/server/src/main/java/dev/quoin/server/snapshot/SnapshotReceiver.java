@@ -4,6 +4,7 @@ import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.raft.RaftLoop;
@@ -88,23 +89,28 @@ public final class SnapshotReceiver implements AutoCloseable {
 
     private void take(
             Message message, Snapshot snapshot, StoredBytes tree, Path state, Consumer<@Nullable Throwable> done) {
-        try {
-            checkTree(tree, state);
-            databases.accept(state, snapshot.index());
-        } catch (IOException | RuntimeException | LinkageError e) {
-            LOG.atWarn()
-                    .setCause(e)
-                    .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))
-                    .addKeyValue("incoming-snapshot-index", snapshot.index())
-                    .log("refused a snapshot's database: " + e.getMessage());
-            tree.discard();
-            done.accept(e);
-            // Raft ignores a snapshot that is outdated or from an earlier term, so such a one is no reason to stop.
-            if (e instanceof RefusedStateException
-                    && snapshot.index() > loop.committed()
-                    && message.term() >= loop.term()) {
-                fatal.accept(e);
-            }
+        boolean accepted = SafeCaller.run(
+                () -> {
+                    checkTree(tree, state);
+                    databases.accept(state, snapshot.index());
+                },
+                e -> {
+                    LOG.atWarn()
+                            .setCause(e)
+                            .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))
+                            .addKeyValue("incoming-snapshot-index", snapshot.index())
+                            .log("refused a snapshot's database: " + e.getMessage());
+                    tree.discard();
+                    done.accept(e);
+                    // Raft ignores a snapshot that is outdated or from an earlier term, so such a one is no reason to
+                    // stop.
+                    if (e instanceof RefusedStateException
+                            && snapshot.index() > loop.committed()
+                            && message.term() >= loop.term()) {
+                        fatal.accept(e);
+                    }
+                });
+        if (!accepted) {
             return;
         }
         LOG.atInfo()

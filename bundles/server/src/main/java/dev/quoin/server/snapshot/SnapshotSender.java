@@ -11,6 +11,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.raft.RaftLoop;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,24 +155,25 @@ public final class SnapshotSender implements AutoCloseable {
 
     /** Writes the v2 tree to a file first, so that a slow follower does not keep the tree's old nodes on the heap. */
     private void prepare(Message message, PinnedState state, Optional<String> format) {
-        StoredBytes tree = null;
-        try {
-            tree = trees.spool(state.tree());
-            SnapshotCargo cargo = cargo(state, format, tree);
-            LOG.atInfo()
-                    .addKeyValue("snapshot-index", state.point().index())
-                    .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
-                    .addKeyValue("bytes", cargo.size())
-                    .addKeyValue("form", cargo.mediaType())
-                    .log("sending merged snapshot");
-            transport.sendSnapshot(message.withSnapshot(new Snapshot(state.point(), new byte[0])), tree, cargo);
-        } catch (IOException | RuntimeException | LinkageError e) {
-            if (tree != null) {
-                tree.discard();
-            }
-            state.pinned().close();
-            failed(message, e);
-        }
+        AtomicReference<@Nullable StoredBytes> spooled = new AtomicReference<>();
+        SafeCaller.run(
+                () -> {
+                    StoredBytes tree = trees.spool(state.tree());
+                    spooled.set(tree);
+                    SnapshotCargo cargo = cargo(state, format, tree);
+                    LOG.atInfo()
+                            .addKeyValue("snapshot-index", state.point().index())
+                            .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
+                            .addKeyValue("bytes", cargo.size())
+                            .addKeyValue("form", cargo.mediaType())
+                            .log("sending merged snapshot");
+                    transport.sendSnapshot(message.withSnapshot(new Snapshot(state.point(), new byte[0])), tree, cargo);
+                },
+                e -> {
+                    Optional.ofNullable(spooled.get()).ifPresent(StoredBytes::discard);
+                    state.pinned().close();
+                    failed(message, e);
+                });
     }
 
     /** The store's files and key index if the receiver has their format; else a bbolt file, which is what etcd sends. */

@@ -1,6 +1,7 @@
 package dev.quoin.server.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.mvcc.KeyRange;
@@ -18,6 +19,7 @@ import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
+import java.lang.reflect.Proxy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -46,6 +48,22 @@ class ListingTest {
                         .isEqualTo(expected);
             }
         }
+    }
+
+    /** An open range would hold back the next compaction. */
+    @Test
+    void aReadThatRunsOutOfMemoryClosesItsRange() {
+        AtomicLong closings = new AtomicLong();
+        KeyRange range = (KeyRange) Proxy.newProxyInstance(
+                KeyRange.class.getClassLoader(), new Class<?>[] {KeyRange.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("close")) {
+                        return closings.incrementAndGet();
+                    }
+                    throw new OutOfMemoryError("injected");
+                });
+        Listing listing = Listing.of(range, new Query(RangeRequest.getDefaultInstance(), false), HEADER);
+        assertThatThrownBy(() -> Responses.whole(listing, RangeResponse.class)).hasMessage("injected");
+        assertThat(closings).hasValue(1);
     }
 
     @Test
