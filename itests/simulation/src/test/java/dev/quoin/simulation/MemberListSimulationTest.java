@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 class MemberListSimulationTest {
     @Seeded(
             count = 8,
-            regressions = {14, 104})
+            regressions = {14, 104, 524, 1133})
     void copiesNeedNoOperator(long seed) throws Exception {
         new Run(seed).run(40, 3_000);
     }

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member with {@code --members} or {@code --join} a voter at its current address. While it is one and has a leader, this sends
+ * Keeps a member with {@code --members} or {@code --join} a voter at its current address. While all voters are connected, this sends
  * nothing. Otherwise it asks the listed members every second, because all that its own log names may have moved or been replaced.
  * It also keeps asking while its cluster has only a minority of them, because the others may be a cluster too.
  */
@@ -95,6 +95,14 @@ public final class OwnMembership {
         return problem().isEmpty() && !promotion.isAsking();
     }
 
+    /** The quorum may then depend on a member that has moved and needs a snapshot, and so cannot get its address committed first. */
+    private boolean lacksListedPeer() {
+        return member.options().isListed()
+                && member.membership().voters().stream()
+                        .anyMatch(voter ->
+                                voter.id() != member.id() && member.transport().activeSince(voter.id()) == 0);
+    }
+
     private boolean isMinorityOfList() {
         return member.options().isListed()
                 && 2 * member.membership().voters().size() <= own.listedUrls().size();
@@ -106,7 +114,7 @@ public final class OwnMembership {
         if (member.options().isListed()) {
             departures.lookForForceRequest();
         }
-        if (problem.isEmpty() && member.loop().leader() != 0 && !isMinorityOfList()) {
+        if (problem.isEmpty() && member.loop().leader() != 0 && !isMinorityOfList() && !lacksListedPeer()) {
             diagnosis = "";
         } else if (round.isDone()) {
             round = own.askListed().thenCompose(this::reconnect);
@@ -127,7 +135,7 @@ public final class OwnMembership {
         for (PeerState peer : peers) {
             if (peer.removal() != Removal.NONE) {
                 departures.learnedOfRemoval();
-            } else if (member.transport().activeSince(peer.self().id()) == 0) {
+            } else {
                 dial(peer.self());
             }
         }
