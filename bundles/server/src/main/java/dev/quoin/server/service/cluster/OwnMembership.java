@@ -152,14 +152,16 @@ public final class OwnMembership {
 
     /** The recorded URLs stay, because a member that returns to them changes nothing in the log. */
     private void dial(ClusterMember reported) {
-        Stream<String> recorded = Stream.ofNullable(member.membership().member(reported.id()))
-                .flatMap(known -> known.peerUrls().stream());
-        member.transport()
-                .putPeer(
-                        reported.id(),
-                        Stream.concat(reported.peerUrls().stream(), recorded)
-                                .distinct()
-                                .toList());
+        ClusterMember known = member.membership().member(reported.id());
+        List<String> recorded = known == null ? List.of() : known.peerUrls();
+        if (!reported.isAt(recorded) || member.transport().activeSince(reported.id()) == 0) {
+            member.transport()
+                    .putPeer(
+                            reported.id(),
+                            Stream.concat(reported.peerUrls().stream(), recorded.stream())
+                                    .distinct()
+                                    .toList());
+        }
     }
 
     private String diagnose(List<PeerState> listed) {
