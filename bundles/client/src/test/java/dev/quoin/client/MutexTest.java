@@ -1,5 +1,14 @@
 package dev.quoin.client;
 
+import io.grpc.ClientCall;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import java.util.function.Function;
+import java.util.Map;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -222,5 +231,63 @@ final class MutexTest extends EtcdFixture {
             grant.fail(answer);
         }
         assertThat(ScriptedMember.failure(waiter)).isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    @Test
+    void aCrowdWhoseOldestRequestsGiveUpKeepsItsPlacesAndItsOrder() throws Exception {
+        Ownership holder = direct.mutex("m", LONG).lock();
+        List<CompletableFuture<Ownership>> crowd = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            crowd.add(client.mutex("m", LONG).lockAsync());
+        }
+        awaitKeys("m/", 9);
+        List<Long> places = stored("m/").stream().map(KeyValue::getCreateRevision).sorted().skip(1).toList();
+        for (int i = 0; i < 20; i++) {
+            crowd.remove(i % 3).cancel(false);
+        }
+        holder.close();
+        List<Long> tokens = new ArrayList<>();
+        for (CompletableFuture<Ownership> request : crowd) {
+            try (Ownership owner = request.join()) {
+                tokens.add(owner.fencingToken());
+            }
+        }
+        assertThat(tokens).containsAll(places).isSorted().doesNotHaveDuplicates();
+        assertThat(stored("m/")).isEmpty();
+    }
+
+    @Test
+    void aPlaceIsNotPassedToAnotherViewAnotherTtlOrACandidate() throws Exception {
+        Map<String, Function<String, Object>> strangers = Map.of(
+                "view", name -> client.intercept(new CallRelay(call -> false)).mutex(name, LONG).lockAsync(),
+                "ttl", name -> client.mutex(name, LONG.plusSeconds(1)).lockAsync(),
+                "candidate", name -> client.leadership(name).ttl(LONG).start());
+        for (String name : strangers.keySet()) {
+            long first = direct.mutex(name, LONG).lock().fencingToken();
+            List<CompletableFuture<Ownership>> crowd = Stream.generate(client.mutex(name, LONG)::lockAsync).limit(8).toList();
+            var unused = strangers.get(name).apply(name);
+            awaitKeys(name + "/", 9);
+            crowd.get(0).cancel(false);
+            Await.until("a key of its own for the " + name, () -> stored(name + "/").stream().anyMatch(key -> key.getCreateRevision() > first + 8));
+        }
+    }
+
+    @Test
+    void waitersGetTheirTurnWhileOnlyTheirWatchesAreOnAStalledMember() throws Exception {
+        client.store.connection.settings.checkInterval = Duration.ofMillis(20);
+        ScriptedMember stalled = new ScriptedMember();
+        Client balancedByCall = client.intercept(new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return (method.equals(WatchGrpc.getWatchMethod()) ? stalled : next).newCall(method, options);
+            }
+        });
+        List<Ownership> holders = List.of(direct.mutex("w/a", LONG).lock(), direct.mutex("w/b", LONG).lock());
+        var mutex = balancedByCall.mutex("w/a", LONG).lockAsync();
+        var withALease = balancedByCall.lock("w/b", client.lease(LONG).join());
+        awaitKeys("w/", 4);
+        holders.forEach(Ownership::close);
+        Await.until("both turns", () -> mutex.isDone() && withALease.isDone());
+        assertThat(List.of(mutex.join(), withALease.join())).allMatch(Ownership::isHeld);
     }
 }

@@ -32,31 +32,36 @@ public final class Acquisition extends Reconciler implements Claim {
 
         /** A brief request writes nothing while the lock stays with its holder. */
         public Runnable acquire(Claim claim, boolean brief) {
-            Acquisition acquisition = new Acquisition(this, claim, brief);
-            acquisition.start();
-            return () -> acquisition.submit(acquisition::withdraw);
-        }
-    }
+            Request request = new Request(this, claim, brief);
+request.servedBy.start();
+return () -> store.transport.loop.execute(() -> request.servedBy.giveUp());
+}}
+
+private static final class Request {
+final Claim claim;
+Acquisition servedBy;
+
+Request(Target target, Claim claim, boolean brief) {
+this.claim = claim;
+servedBy = new Acquisition(target, this, brief);
+}}
 
     private static final Status STALLED =
             Status.UNAVAILABLE.withDescription("no member has answered a read for a TTL, so the request queues again");
 
     private final Target target;
-    private final Claim claim;
     private final boolean brief;
     private final DelayedTask nextRead;
     private final DelayedTask stall;
-    private @Nullable LocalQueue queue;
+    private Request request;
+private @Nullable LocalQueue queue;
     private @Nullable RenewedLease lease;
     private @Nullable Runnable leaveQueue;
     private @Nullable Hold held;
     private boolean hadItsTurn;
     private boolean decided;
 
-    private Acquisition(Target target, Claim claim, boolean brief) {
-        super(target.store());
-        this.target = target;
-        this.claim = claim;
+    private Acquisition(Target target, Request request, boolean brief) { super(target.store()); this.target = target; this.request = request;
         this.brief = brief;
         nextRead = new DelayedTask(store.transport, this::wake);
         stall = new DelayedTask(store.transport, () -> {
@@ -93,7 +98,7 @@ public final class Acquisition extends Reconciler implements Claim {
                 target.leases().grant(target.ttl()),
                 granted -> {
                     lease = granted;
-                    claim.leased(granted);
+                    request.claim.leased(granted);
                 },
                 failure -> retryIf(isTemporary(failure), failure));
     }
@@ -125,9 +130,9 @@ public final class Acquisition extends Reconciler implements Claim {
 
     void looked(boolean free) {
         if (free) {
-            claim.foundFree();
+            request.claim.foundFree();
         } else {
-            claim.queued();
+            request.claim.queued();
         }
     }
 
@@ -172,7 +177,7 @@ public final class Acquisition extends Reconciler implements Claim {
         });
         Calls.onDone(hold.released, (released, never) -> store.transport.loop.execute(this::dropLease));
         finish();
-        claim.granted(hold);
+        request.claim.granted(hold);
     }
 
     @Override
@@ -188,7 +193,7 @@ public final class Acquisition extends Reconciler implements Claim {
         resetBackoff();
         endTurn();
         if (!decided) {
-            claim.queued();
+            request.claim.queued();
         }
     }
 
@@ -196,7 +201,7 @@ public final class Acquisition extends Reconciler implements Claim {
     public void retrying(Status reason) {
         endTurn();
         if (!decided) {
-            claim.retrying(reason);
+            request.claim.retrying(reason);
         }
     }
 
@@ -211,7 +216,35 @@ public final class Acquisition extends Reconciler implements Claim {
 
     void refuse(Status reason) {
         withdraw();
-        claim.failed(isClientClosing() ? Calls.CLIENT_CLOSED : reason);
+        request.claim.failed(isClientClosing() ? Calls.CLIENT_CLOSED : reason);
+    }
+
+    /**
+     * The client keeps its places while others wait for one. In a crowd with time limits, each request would otherwise be admitted
+     * just before its limit, write a key at the end of the cluster's queue, and never get the lock.
+     */
+    private void giveUp() {
+        Request leaving = request;
+        if (queue != null) {
+            for (Acquisition next : queue.movingUpTo(this)) {
+                leaving.servedBy.serve(next.request);
+                next.serve(leaving);
+            }
+        }
+        leaving.servedBy.withdraw();
+    }
+
+    private void serve(Request other) {
+        request = other;
+        other.servedBy = this;
+    }
+
+    boolean canSwapWith(Acquisition other) {
+        return isMovable() && other.isMovable() && store.isSameView(other.store) && target.ttl().equals(other.target.ttl());
+    }
+
+    private boolean isMovable() {
+        return !decided && request.claim.takesAnyPlace();
     }
 
     private void withdraw() {

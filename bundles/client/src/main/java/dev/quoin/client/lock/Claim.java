@@ -18,6 +18,11 @@ public interface Claim {
     /** A step has failed, and will be repeated. */
     default void retrying(Status reason) {}
 
+    /** Whether it may take over another claim's lease and key. {@link #leased} does not tell of that. */
+    default boolean takesAnyPlace() {
+        return false;
+    }
+
     /** A lease has been granted for this claim. */
     default void leased(RenewedLease lease) {}
 }

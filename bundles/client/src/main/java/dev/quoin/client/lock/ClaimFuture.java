@@ -70,6 +70,9 @@ public final class ClaimFuture<T> {
         }
 
         @Override
+public boolean takesAnyPlace() { return true; }
+
+@Override
         public void foundFree() {
             patience.answered();
         }

@@ -72,6 +72,19 @@ final class LocalQueue {
         return admitted.stream().anyMatch(acquisition -> acquisition.isAfter(revision));
     }
 
+    /**
+     * Returns those whose requests move up by one place when an admitted one gives up. The last of them is not admitted yet.
+     * There are none if the place is not needed, or does not suit them all.
+     */
+    List<Acquisition> movingUpTo(Acquisition place) {
+        if (waiting.isEmpty() || !isAdmitted(place)) {
+            return List.of();
+        }
+        List<Acquisition> behind = new ArrayList<>(admitted.subList(admitted.indexOf(place) + 1, admitted.size()));
+        behind.add(waiting.iterator().next());
+        return behind.stream().allMatch(place::canSwapWith) ? behind : List.of();
+    }
+
     void advance() {
         while (admitted.size() < ADMITTED_MAX && !waiting.isEmpty()) {
             Acquisition next = waiting.iterator().next();
