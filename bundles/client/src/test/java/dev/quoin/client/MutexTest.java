@@ -1,14 +1,5 @@
 package dev.quoin.client;
 
-import io.grpc.ClientCall;
-import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
-import io.grpc.MethodDescriptor;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientInterceptor;
-import java.util.function.Function;
-import java.util.Map;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,12 +9,19 @@ import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +30,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class MutexTest extends EtcdFixture {
@@ -241,7 +241,11 @@ final class MutexTest extends EtcdFixture {
             crowd.add(client.mutex("m", LONG).lockAsync());
         }
         awaitKeys("m/", 9);
-        List<Long> places = stored("m/").stream().map(KeyValue::getCreateRevision).sorted().skip(1).toList();
+        List<Long> places = stored("m/").stream()
+                .map(KeyValue::getCreateRevision)
+                .sorted()
+                .skip(1)
+                .toList();
         for (int i = 0; i < 20; i++) {
             crowd.remove(i % 3).cancel(false);
         }
@@ -258,17 +262,26 @@ final class MutexTest extends EtcdFixture {
 
     @Test
     void aPlaceIsNotPassedToAnotherViewAnotherTtlOrACandidate() throws Exception {
-        Map<String, Function<String, Object>> strangers = Map.of(
-                "view", name -> client.intercept(new CallRelay(call -> false)).mutex(name, LONG).lockAsync(),
+        Map<String, Function<String, CompletableFuture<?>>> strangers = Map.of(
+                "view",
+                        name -> client.intercept(new CallRelay(call -> false))
+                                .mutex(name, LONG)
+                                .lockAsync(),
                 "ttl", name -> client.mutex(name, LONG.plusSeconds(1)).lockAsync(),
-                "candidate", name -> client.leadership(name).ttl(LONG).start());
+                "candidate",
+                        name -> CompletableFuture.completedFuture(
+                                client.leadership(name).ttl(LONG).start()));
         for (String name : strangers.keySet()) {
             long first = direct.mutex(name, LONG).lock().fencingToken();
-            List<CompletableFuture<Ownership>> crowd = Stream.generate(client.mutex(name, LONG)::lockAsync).limit(8).toList();
+            List<CompletableFuture<Ownership>> crowd = Stream.generate(client.mutex(name, LONG)::lockAsync)
+                    .limit(8)
+                    .toList();
             var unused = strangers.get(name).apply(name);
             awaitKeys(name + "/", 9);
             crowd.get(0).cancel(false);
-            Await.until("a key of its own for the " + name, () -> stored(name + "/").stream().anyMatch(key -> key.getCreateRevision() > first + 8));
+            Await.until(
+                    "a key of its own for the " + name,
+                    () -> stored(name + "/").stream().anyMatch(key -> key.getCreateRevision() > first + 8));
         }
     }
 
@@ -278,11 +291,13 @@ final class MutexTest extends EtcdFixture {
         ScriptedMember stalled = new ScriptedMember();
         Client balancedByCall = client.intercept(new ClientInterceptor() {
             @Override
-            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
                 return (method.equals(WatchGrpc.getWatchMethod()) ? stalled : next).newCall(method, options);
             }
         });
-        List<Ownership> holders = List.of(direct.mutex("w/a", LONG).lock(), direct.mutex("w/b", LONG).lock());
+        List<Ownership> holders = List.of(
+                direct.mutex("w/a", LONG).lock(), direct.mutex("w/b", LONG).lock());
         var mutex = balancedByCall.mutex("w/a", LONG).lockAsync();
         var withALease = balancedByCall.lock("w/b", client.lease(LONG).join());
         awaitKeys("w/", 4);

@@ -3,13 +3,10 @@ package dev.quoin.client.lock;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
-import dev.quoin.client.connection.RetryPolicy;
-import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.lease.Leases;
 import dev.quoin.client.lease.RenewedLease;
 import dev.quoin.client.reconcile.Reconciler;
 import dev.quoin.client.reconcile.Store;
-import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.Status;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * share a key, so whatever one leaves behind, even in a snapshot, ends with its lease.
  *
  * <p>A member that applies nothing may still pass renewals on. A waiter there would never learn of its turn, and keep all others
- * out. So it reads regularly, and gives its lease up when no read has been answered for a TTL.
+ * out. So it gives its lease up when the regular read of its {@link Contender} has had no answer for a TTL.
  */
 public final class Acquisition extends Reconciler implements Claim {
     /** A lock or election, and how a participant enters it. */
@@ -33,37 +30,40 @@ public final class Acquisition extends Reconciler implements Claim {
         /** A brief request writes nothing while the lock stays with its holder. */
         public Runnable acquire(Claim claim, boolean brief) {
             Request request = new Request(this, claim, brief);
-request.servedBy.start();
-return () -> store.transport.loop.execute(() -> request.servedBy.giveUp());
-}}
+            request.servedBy.start();
+            return () -> store.transport.loop.execute(() -> request.servedBy.giveUp());
+        }
+    }
 
-private static final class Request {
-final Claim claim;
-Acquisition servedBy;
+    private static final class Request {
+        final Claim claim;
+        Acquisition servedBy;
 
-Request(Target target, Claim claim, boolean brief) {
-this.claim = claim;
-servedBy = new Acquisition(target, this, brief);
-}}
+        Request(Target target, Claim claim, boolean brief) {
+            this.claim = claim;
+            servedBy = new Acquisition(target, this, brief);
+        }
+    }
 
     private static final Status STALLED =
             Status.UNAVAILABLE.withDescription("no member has answered a read for a TTL, so the request queues again");
 
     private final Target target;
     private final boolean brief;
-    private final DelayedTask nextRead;
     private final DelayedTask stall;
     private Request request;
-private @Nullable LocalQueue queue;
+    private @Nullable LocalQueue queue;
     private @Nullable RenewedLease lease;
     private @Nullable Runnable leaveQueue;
     private @Nullable Hold held;
     private boolean hadItsTurn;
     private boolean decided;
 
-    private Acquisition(Target target, Request request, boolean brief) { super(target.store()); this.target = target; this.request = request;
+    private Acquisition(Target target, Request request, boolean brief) {
+        super(target.store());
+        this.target = target;
+        this.request = request;
         this.brief = brief;
-        nextRead = new DelayedTask(store.transport, this::wake);
         stall = new DelayedTask(store.transport, () -> {
             dropLease();
             retryIf(true, STALLED);
@@ -83,13 +83,9 @@ private @Nullable LocalQueue queue;
             if (queue.isAdmitted(this)) {
                 grantLease();
             }
-        } else if (leaveQueue == null) {
-            if (queue.mayWrite(this)) {
-                leaveQueue = target.contenders().enqueue(store, target.keys(), lease, target.value(), this);
-                memberAnswered();
-            }
-        } else if (!nextRead.isScheduled()) {
-            read();
+        } else if (leaveQueue == null && queue.mayWrite(this)) {
+            leaveQueue = target.contenders().enqueue(store, target.keys(), lease, target.value(), this);
+            memberAnswered();
         }
     }
 
@@ -103,25 +99,13 @@ private @Nullable LocalQueue queue;
                 failure -> retryIf(isTemporary(failure), failure));
     }
 
-    private void read() {
-        stall.schedule(Math.max(target.ttl().toNanos(), store.connection.settings.checkInterval.toNanos()));
-        await(
-                store.callIdempotent(
-                        KVGrpc.getRangeMethod(),
-                        KeyRange.revisionProbe(target.keys().prefix())),
-                response -> memberAnswered(),
-                failure -> {
-                    if (RetryPolicy.blamesEndpoint(failure)) {
-                        backOff(failure);
-                    } else {
-                        memberAnswered();
-                    }
-                });
-    }
-
-    private void memberAnswered() {
+    @Override
+    public void memberAnswered() {
         stall.cancel();
-        nextRead.schedule(store.connection.settings.checkInterval.toNanos());
+        if (!decided && leaveQueue != null) {
+            long interval = store.connection.settings.checkInterval.toNanos();
+            stall.schedule(interval + Math.max(target.ttl().toNanos(), interval));
+        }
     }
 
     void queueChanged() {
@@ -240,7 +224,10 @@ private @Nullable LocalQueue queue;
     }
 
     boolean canSwapWith(Acquisition other) {
-        return isMovable() && other.isMovable() && store.isSameView(other.store) && target.ttl().equals(other.target.ttl());
+        return isMovable()
+                && other.isMovable()
+                && store.isSameView(other.store)
+                && target.ttl().equals(other.target.ttl());
     }
 
     private boolean isMovable() {
@@ -269,7 +256,6 @@ private @Nullable LocalQueue queue;
 
     @Override
     protected void finished() {
-        nextRead.cancel();
         stall.cancel();
         if (!decided) {
             refuse(Calls.CLIENT_CLOSED);

@@ -15,6 +15,9 @@ public interface Claim {
     /** A read has found nobody ahead. */
     default void foundFree() {}
 
+    /** A member has answered the regular read of a waiting claim. */
+    default void memberAnswered() {}
+
     /** A step has failed, and will be repeated. */
     default void retrying(Status reason) {}
 

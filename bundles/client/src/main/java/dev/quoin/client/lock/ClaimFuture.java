@@ -70,9 +70,11 @@ public final class ClaimFuture<T> {
         }
 
         @Override
-public boolean takesAnyPlace() { return true; }
+        public boolean takesAnyPlace() {
+            return true;
+        }
 
-@Override
+        @Override
         public void foundFree() {
             patience.answered();
         }

@@ -2,11 +2,14 @@ package dev.quoin.client.lock;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
+import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
+import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.keys.Txns;
 import dev.quoin.client.lease.RenewedLease;
 import dev.quoin.client.reconcile.Reconciler;
 import dev.quoin.client.reconcile.Store;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -45,6 +48,8 @@ final class Contender extends Reconciler {
     /** A predecessor in the same client tells of its release, so watchers are needed only for what others do to the keys. */
     private static final long LOCAL_WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long POLL_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     record Deletion(long createRevision, boolean withLease, CompletableFuture<Boolean> firstOutcome) {}
 
     private final QueueKeys keys;
@@ -64,6 +69,7 @@ final class Contender extends Reconciler {
     private final KeyWatch ownWatch;
     private final KeyWatch predecessorWatch;
     private final Runnable forgetLease;
+    private final DelayedTask nextPoll;
 
     /** The key as it was last read, or the default instance if it was absent. */
     private KeyValue entry = KeyValue.getDefaultInstance();
@@ -74,6 +80,8 @@ final class Contender extends Reconciler {
     private @Nullable Hold hold;
     private long holders;
     private @Nullable Contender successor;
+    private @Nullable KeyValue ahead;
+    private boolean polling;
     private boolean mustRead;
     private boolean putMayArriveLate;
     private boolean revocationFailed;
@@ -90,6 +98,7 @@ final class Contender extends Reconciler {
         key = keys.keyOf(lease);
         ownWatch = new KeyWatch(store, this::onOwnChange);
         predecessorWatch = new KeyWatch(store, deletedAt -> readAgain());
+        nextPoll = new DelayedTask(store.transport, this::poll);
         forgetLease = lease.onEnd(this::onLeaseEnd);
     }
 
@@ -104,6 +113,7 @@ final class Contender extends Reconciler {
         }
         waiting.add(claim);
         unwritten = value;
+        schedulePoll(store.connection.settings.checkInterval.toNanos());
         wake();
     }
 
@@ -229,6 +239,7 @@ final class Contender extends Reconciler {
     }
 
     private void waitFor(KeyValue predecessor) {
+        ahead = predecessor;
         boolean local = false;
         for (Contender other : contenders.withKey(store.prefix.concat(predecessor.getKey()))) {
             if (other.entry.getCreateRevision() == predecessor.getCreateRevision()) {
@@ -238,6 +249,40 @@ final class Contender extends Reconciler {
         }
         ownWatch.follow(key, local ? LOCAL_WATCH_NANOS : OWN_WATCH_NANOS);
         predecessorWatch.follow(predecessor.getKey(), local ? LOCAL_WATCH_NANOS : 0);
+    }
+
+    private void schedulePoll(long nanos) {
+        if (!polling && !waiting.isEmpty()) {
+            nextPoll.schedule(nanos);
+        }
+    }
+
+    /** Reads the predecessor's key. Behind a balancer by call, a watch can stay on a stalled member while reads are answered. */
+    private void poll() {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        polling = true;
+        KeyValue expected = ahead;
+        RangeRequest request = KeyRange.ofKey(expected == null ? key : expected.getKey())
+                .read()
+                .setKeysOnly(true)
+                .build();
+        Calls.onDone(store.callIdempotent(KVGrpc.getRangeMethod(), request), (response, failure) -> {
+            polling = false;
+            if (failure == null || !RetryPolicy.blamesEndpoint(Status.fromThrowable(failure))) {
+                waiting.forEach(Claim::memberAnswered);
+                schedulePoll(store.connection.settings.checkInterval.toNanos());
+            } else {
+                schedulePoll(POLL_RETRY_NANOS);
+            }
+            if (failure == null
+                    && expected != null
+                    && response.getKvsList().stream()
+                            .noneMatch(found -> found.getCreateRevision() == expected.getCreateRevision())) {
+                readAgain();
+            }
+        });
     }
 
     private void grant() {
@@ -380,6 +425,7 @@ final class Contender extends Reconciler {
         deletions.forEach(each -> each.firstOutcome().completeExceptionally(Calls.CLIENT_CLOSED.asRuntimeException()));
         ownWatch.stop();
         predecessorWatch.stop();
+        nextPoll.cancel();
         forgetLease.run();
         contenders.remove(store.prefix.concat(key), this);
         wakeOthers();
