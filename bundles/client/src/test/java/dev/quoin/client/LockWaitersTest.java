@@ -34,10 +34,11 @@ final class LockWaitersTest extends EtcdFixture {
             requests.add(client.mutex("m", LONG).lockAsync());
         }
         awaitKeys("m/", 8);
-        requests.add(8, direct.mutex("m", LONG).lockAsync());
+        CompletableFuture<Ownership> otherProcess = direct.mutex("m", LONG).lockAsync();
         awaitKeys("m/", 9);
         requests.remove(20).cancel(false);
         requests.remove(3).cancel(false);
+        requests.add(8, otherProcess);
         long token = 0;
         for (CompletableFuture<Ownership> request : requests) {
             try (Ownership owner = request.join()) {
