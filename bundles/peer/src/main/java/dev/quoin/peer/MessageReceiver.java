@@ -72,7 +72,11 @@ final class MessageReceiver {
         } else if (message.type().isLocal() || receiver.received(message)) {
             responder.respond(204, headers, new byte[0]);
         } else {
-            warn("failed to process Raft message", message.to() == local.memberId() ? "too many messages are waiting, or the sender is unknown" : "it is for member " + Long.toHexString(message.to()));
+            warn(
+                    "failed to process Raft message",
+                    message.to() == local.memberId()
+                            ? "too many messages are waiting, or the sender is unknown"
+                            : "it is for member " + Long.toHexString(message.to()));
             ErrorResponses.respond(responder, 500, headers, UNPROCESSED);
         }
     }
