@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
+import dev.quoin.itests.support.CallRelay;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.StallRelay;
 import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
@@ -261,6 +263,27 @@ final class WatchProxyTest {
             second.create(of("refused"));
             long revision = put("refused", "v");
             assertThat(second.revisions(1)).containsExactly(revision);
+        }
+    }
+
+    @Test
+    void aRefusalNamesNoOutdatedRevision() throws Exception {
+        Services.Options options =
+                new Services.Options("", false, "", new Registration.Options("", "", 0), 1 << 20, false, false);
+        CallRelay refusal = new CallRelay(call -> {
+            boolean denied =
+                    call.message() instanceof RangeRequest read && read.getKey().equals(Keys.of("denied"));
+            if (denied) {
+                call.fail(Status.PERMISSION_DENIED);
+            }
+            return denied;
+        });
+        try (RunningProxy refusing = new RunningProxy(etcd, options, cluster -> cluster.intercept(refusal));
+                RawWatch stream = new RawWatch(refusing.client)) {
+            assertThat(stream.create(of("allowed")).getHeader().getRevision()).isPositive();
+            WatchResponse refused = stream.create(of("denied"));
+            assertThat(refused.getCanceled()).isTrue();
+            assertThat(refused.getHeader().getRevision()).isZero();
         }
     }
 

@@ -171,6 +171,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
                 },
                 status -> {
                     memory.add(-bytes);
+                    // The last revision may be old, and a client would take that for a stalled member.
+                    header = header.toBuilder().clearRevision().build();
                     refuse(Futures.describe(status));
                 });
     }
