@@ -6,12 +6,14 @@ import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -19,6 +21,7 @@ import java.util.function.LongConsumer;
 /**
  * Ends the watchers that have passed revisions which the store no longer has, as after a restore. They would otherwise skip all
  * events up to their old revision. It also runs periodically, because a proxy keeps its clients' streams open through a restore.
+ * The same reads find the streams whose member has stalled.
  */
 public final class RevisionCheck {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -32,6 +35,7 @@ public final class RevisionCheck {
     private boolean reading;
     private boolean urgent;
     private int failures;
+    private long streamsChecked = System.nanoTime();
 
     RevisionCheck(Connection connection, Channel channel, Set<Watcher> watchers) {
         this.connection = connection;
@@ -70,7 +74,7 @@ public final class RevisionCheck {
         }
         // A linearizable read is at least as new as what was seen before it was sent, but not as what arrives
         // meanwhile.
-        List<Watcher> checked = watchers.stream().filter(Watcher::wasCreated).toList();
+        List<Watcher> checked = List.copyOf(watchers);
         long[] passed = checked.stream().mapToLong(Watcher::passedRevision).toArray();
         if (checked.isEmpty()) {
             watchersChanged();
@@ -88,6 +92,7 @@ public final class RevisionCheck {
                     reading = false;
                     if (failure == null) {
                         compare(checked, passed, response.getHeader().getRevision());
+                        checkStreams(response.getHeader());
                     } else {
                         failures++;
                         urgent |= wasUrgent && RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
@@ -99,6 +104,20 @@ public final class RevisionCheck {
                     }
                     watchersChanged();
                 });
+    }
+
+    private void checkStreams(ResponseHeader read) {
+        long now = System.nanoTime();
+        boolean probes = !connection.settings.keepAliveTime.isZero();
+        if (probes && now - streamsChecked >= connection.settings.checkInterval.toNanos()) {
+            streamsChecked = now;
+            List<WatchStream> open = watchers.stream()
+                    .map(watcher -> watcher.stream)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .toList();
+            open.forEach(stream -> stream.checkAgainst(read));
+        }
     }
 
     private void compare(List<Watcher> checked, long[] passed, long revision) {

@@ -4,7 +4,9 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchCancelRequest;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
@@ -32,16 +34,20 @@ final class WatchStream {
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int PROGRESS_REPEATS_MAX = 20;
 
+    /** A healthy follower may answer the first probe just before it applies the revision. */
+    private static final int PROBES_MAX = 2;
+
     /** The client's endpoints when the stream was opened. */
     final List<String> endpoints;
 
     private final WatchStreams streams;
     private final Map<Long, Watcher> created = new LinkedHashMap<>();
     private final Set<Watcher> unsent = new LinkedHashSet<>();
+    private final StreamProgress progress = new StreamProgress();
     private final DelayedTask progressOverdue;
     private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
 
-    /** The watcher whose creation is unanswered, or null if that one has left. */
+    /** The watcher whose creation is unanswered, or null if that one has left or is a probe. */
     private @Nullable Watcher creating;
 
     /** The older stream that has refused this stream's first watcher, perhaps because its token has expired. */
@@ -95,9 +101,31 @@ final class WatchStream {
             Watcher next = unsent.iterator().next();
             unsent.remove(next);
             creating = next;
-            awaitsCreation = true;
-            creations++;
-            send(WatchRequest.newBuilder().setCreateRequest(next.nextRequest()));
+            create(next.nextRequest());
+        }
+    }
+
+    private void create(WatchCreateRequest request) {
+        awaitsCreation = true;
+        creations++;
+        send(WatchRequest.newBuilder().setCreateRequest(request));
+    }
+
+    /**
+     * Ends the stream if its member stays behind linearizable reads without advancing. The probe for that member's revision is a
+     * watcher that is canceled at once. A progress request would not do: healthy servers and proxies may leave it unanswered.
+     */
+    void checkAgainst(ResponseHeader read) {
+        int behind = progress.countChecksBehind(read);
+        if (behind > PROBES_MAX) {
+            end(Status.UNAVAILABLE.withDescription("the watch's member has stalled, so the watch is opened again"));
+        } else if (behind > 0 && !awaitsCreation && !created.isEmpty()) {
+            create(WatchCreateRequest.newBuilder()
+                    .setKey(created.values().iterator().next().key())
+                    .setStartRevision(read.getRevision() + 1)
+                    .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                    .addFilters(WatchCreateRequest.FilterType.NODELETE)
+                    .build());
         }
     }
 
@@ -127,7 +155,10 @@ final class WatchStream {
         ClientCall<WatchRequest, WatchResponse> opened = Calls.detached(
                 streams.channel,
                 WatchGrpc.getWatchMethod(),
-                streams.options.withExecutor(loop).withOption(Calls.IDEMPOTENT, true));
+                streams.options
+                        .withExecutor(loop)
+                        .withStreamTracerFactory(progress)
+                        .withOption(Calls.IDEMPOTENT, true));
         Metadata headers = new Metadata();
         if (endpoints.size() > 1) {
             headers.put(Calls.REQUIRE_LEADER, "true"); // A partitioned member then ends the stream.
@@ -160,6 +191,7 @@ final class WatchStream {
     }
 
     private void route(WatchResponse response) {
+        progress.received(response);
         boolean canceled = response.getCanceled() || response.getCompactRevision() != 0;
         Watcher watcher = created.get(response.getWatchId());
         if (awaitsCreation && (response.getCreated() || (canceled && creations == 1))) {
@@ -197,6 +229,10 @@ final class WatchStream {
             watcher.created(response);
         } else if (!refused) {
             cancel(response.getWatchId());
+            // A server drops a progress request while a watcher starts in the future, as a probe does.
+            if (created.values().stream().anyMatch(each -> each.wantsProgress)) {
+                requestProgress();
+            }
         }
         awaitsCreation = false;
         createNext();

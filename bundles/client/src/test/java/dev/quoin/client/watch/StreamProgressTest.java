@@ -1,0 +1,24 @@
+package dev.quoin.client.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import org.junit.jupiter.api.Test;
+
+final class StreamProgressTest {
+    @Test
+    void aPartOfALargeResponseIsProgressButASmallResponseIsNot() {
+        StreamProgress progress = new StreamProgress();
+        ClientStreamTracer tracer = progress.newClientStreamTracer(
+                ClientStreamTracer.StreamInfo.newBuilder().build(), new Metadata());
+        ResponseHeader read =
+                ResponseHeader.newBuilder().setMemberId(2).setRevision(20).build();
+        assertThat(progress.countChecksBehind(read)).isOne();
+        tracer.inboundWireSize(100);
+        assertThat(progress.countChecksBehind(read)).isEqualTo(2);
+        tracer.inboundWireSize(1400);
+        assertThat(progress.countChecksBehind(read)).isOne();
+    }
+}
