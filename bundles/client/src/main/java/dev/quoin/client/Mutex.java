@@ -23,6 +23,7 @@ import java.util.concurrent.locks.Lock;
  * }</pre>
  *
  * <p>At most 8 of a client's requests for a name stand in the cluster's queue. The others wait in this process, in their order.
+ * While some wait there, the place of one that gives up goes to the next with the same TTL, namespace and interceptors.
  *
  * <p>A caller waits through outages. It gets a {@link io.grpc.StatusRuntimeException} if the server refuses, for example for a
  * missing permission, or if the client is closed.
@@ -78,7 +79,7 @@ public final class Mutex {
      * Returns this lock as a {@link Lock}, which belongs to a thread and is reentrant, also across the mutexes that one client has
      * for one name. If the lock was lost, {@code unlock} and a further {@code lock} throw an {@link IllegalMonitorStateException}.
      * It has no conditions. A {@code tryLock} of less than a second takes a free lock even if that needs longer, unless
-     * the cluster leaves a step unanswered for a second.
+     * the cluster leaves a step unanswered for a second. The client's first connection is given 5 seconds, once.
      */
     public Lock asLock() {
         return reentrant;
@@ -96,6 +97,10 @@ public final class Mutex {
                 Runnable::run,
                 hold -> new Ownership(client, hold),
                 patience);
+    }
+
+    Optional<Ownership> awaitHolder(long nanos) throws InterruptedException {
+        return await(Patience.forHolder(nanos, client.store.connection.endpoints.firstConnection.remainingNanos()));
     }
 
     Optional<Ownership> await(Patience patience) throws InterruptedException {

@@ -65,7 +65,7 @@ final class ReentrantMutex implements Lock {
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         checkInterrupt();
-        return reenter() || enter(mutex.await(Patience.forHolder(unit.toNanos(time))));
+        return reenter() || enter(mutex.awaitHolder(unit.toNanos(time)));
     }
 
     @Override

@@ -22,6 +22,7 @@ public final class Endpoints {
 
     private record Table(List<String> names, List<Endpoint> endpoints) {}
 
+    public final FirstConnection firstConnection = new FirstConnection();
     final Monitor monitor;
     private volatile Table table;
     private final Transport transport;

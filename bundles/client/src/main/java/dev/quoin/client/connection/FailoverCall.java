@@ -335,6 +335,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                 return;
             }
             endpoint.lastResponse = System.nanoTime();
+            channel.endpoints.firstConnection.answered();
             if (!answered) {
                 answered = true;
                 responses.onHeaders(responseHeaders == null ? new Metadata() : responseHeaders);

@@ -57,6 +57,7 @@ public final class Acquisition extends Reconciler implements Claim {
     private @Nullable Runnable leaveQueue;
     private @Nullable Hold held;
     private boolean hadItsTurn;
+    private boolean failing;
     private boolean decided;
 
     private Acquisition(Target target, Request request, boolean brief) {
@@ -125,6 +126,10 @@ public final class Acquisition extends Reconciler implements Claim {
         return hadItsTurn;
     }
 
+    boolean isFailing() {
+        return failing;
+    }
+
     boolean isAfter(long revision) {
         return held == null || (held.isHeld() && held.createRevision > revision);
     }
@@ -174,6 +179,7 @@ public final class Acquisition extends Reconciler implements Claim {
 
     @Override
     public void queued() {
+        failing = false;
         resetBackoff();
         endTurn();
         if (!decided) {
@@ -183,6 +189,7 @@ public final class Acquisition extends Reconciler implements Claim {
 
     @Override
     public void retrying(Status reason) {
+        failing = true;
         endTurn();
         if (!decided) {
             request.claim.retrying(reason);

@@ -4,6 +4,7 @@ import dev.quoin.client.reconcile.Store;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -73,16 +74,22 @@ final class LocalQueue {
     }
 
     /**
-     * Returns those whose requests move up by one place when an admitted one gives up. The last of them is not admitted yet.
-     * There are none if the place is not needed, or does not suit them all.
+     * Returns those whose requests move up when an admitted one gives up. The last of them is not admitted yet.
+     * Those whom the place does not suit stay where they are, so they wait no longer than if nobody had given up. A place whose
+     * steps fail is not kept from them, since it might never become free.
      */
     List<Acquisition> movingUpTo(Acquisition place) {
         if (waiting.isEmpty() || !isAdmitted(place)) {
             return List.of();
         }
         List<Acquisition> behind = new ArrayList<>(admitted.subList(admitted.indexOf(place) + 1, admitted.size()));
-        behind.add(waiting.iterator().next());
-        return behind.stream().allMatch(place::canSwapWith) ? behind : List.of();
+        behind.removeIf(other -> !place.canSwapWith(other));
+        Optional<Acquisition> next = waiting.stream()
+                .limit(place.isFailing() ? 1 : waiting.size())
+                .filter(place::canSwapWith)
+                .findFirst();
+        next.ifPresent(behind::add);
+        return next.isPresent() ? behind : List.of();
     }
 
     void advance() {

@@ -13,10 +13,12 @@ public final class Patience {
     private final long began = System.nanoTime();
     private final long limitNanos;
     private final long answerNanos;
+    private final long connectNanos;
     private volatile long lastAnswer = began;
     private volatile boolean behindAnother;
 
-    private Patience(long limitNanos, long answerNanos) {
+    private Patience(long limitNanos, long answerNanos, long connectNanos) {
+        this.connectNanos = connectNanos;
         this.limitNanos = Math.max(0, limitNanos);
         this.answerNanos = limitNanos <= 0 ? ALL_ANSWERS_NANOS : answerNanos;
     }
@@ -27,12 +29,17 @@ public final class Patience {
 
     /** The limit covers the whole request. With zero or less, the caller waits only for the cluster's answers. */
     public static Patience atMost(long nanos) {
-        return new Patience(nanos, 0);
+        return new Patience(nanos, 0, 0);
     }
 
     /** Like {@link #atMost}, but a free lock is taken even after a brief limit, as long as each step is answered in a second. */
     public static Patience forHolder(long nanos) {
-        return new Patience(nanos, nanos < BRIEF_NANOS ? ANSWER_NANOS : 0);
+        return forHolder(nanos, 0);
+    }
+
+    /** Like {@link #forHolder(long)}, but no step is late during the time that is left for the client's first connection. */
+    public static Patience forHolder(long nanos, long connectNanos) {
+        return new Patience(nanos, nanos < BRIEF_NANOS ? ANSWER_NANOS : 0, connectNanos);
     }
 
     public boolean isBrief() {
@@ -45,7 +52,7 @@ public final class Patience {
         if (waited < limitNanos || behindAnother || answerNanos == 0) {
             return limitNanos - waited;
         }
-        return Math.min(ALL_ANSWERS_NANOS, lastAnswer - began + answerNanos) - waited;
+        return Math.min(ALL_ANSWERS_NANOS, Math.max(connectNanos, lastAnswer - began + answerNanos)) - waited;
     }
 
     void answered() {
