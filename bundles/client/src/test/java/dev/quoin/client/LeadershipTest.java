@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -97,8 +99,11 @@ final class LeadershipTest extends EtcdFixture {
                 .start();
         expect("working");
         candidate(direct, "b").start();
+        long resigned = System.nanoTime();
         stubborn.resign();
-        expect("a lost", "b gained");
+        expect("a lost");
+        assertThat(Duration.ofNanos(System.nanoTime() - resigned)).isGreaterThanOrEqualTo(SHORT_TTL.dividedBy(8));
+        expect("b gained");
         assertThat(failures.take().getDescription()).contains("still running");
         returns.complete(null);
         expect("a lost");
@@ -149,6 +154,75 @@ final class LeadershipTest extends EtcdFixture {
         late.close();
         candidate(withLeasesOf(Duration.ofHours(26)), "early").ttl(ttl).start();
         expect("early gained");
+    }
+
+    @Test
+    void aCloseWaitsForOnLostAndEndsWithoutAnAnswerOfTheCluster() throws Exception {
+        Client view = holdingFirst(request ->
+                request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange());
+        Thread closer = Thread.currentThread();
+        Leadership leadership = candidate(view, "a")
+                .ttl(LONG)
+                .onLost(() -> {
+                    Await.until("the wait of close", () -> closer.getState() == Thread.State.TIMED_WAITING);
+                    calls.add("a lost");
+                })
+                .start();
+        expect("a gained");
+        leadership.close();
+        assertThat(calls.poll()).isEqualTo("a lost");
+        leadership.closeAsync().join();
+        held.take().pass();
+        awaitKeys("e/", 0);
+    }
+
+    @Test
+    void aCandidateThatIsClosedBeforeItLeadsKeepsNobodyOut() throws Exception {
+        Leadership closed = candidate(holdingFirst(LeaseGrantRequest.class::isInstance), "a")
+                .start();
+        var grant = held.take();
+        closed.closeAsync().join();
+        grant.pass();
+        candidate(client, "b").start();
+        expect("b gained");
+    }
+
+    @Test
+    void reportsARefusalAndCampaignsAgain() throws Exception {
+        CompletableFuture<Lease> lease = new CompletableFuture<>();
+        candidate(holdingFirst(LeaseGrantRequest.class::isInstance), "a")
+                .ttl(LONG)
+                .onCampaign(lease::complete)
+                .start();
+        held.take().fail(Status.PERMISSION_DENIED);
+        assertThat(failures.take().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+        expect("a gained");
+        assertThat(lease.join().id()).isEqualTo(stored("e/").get(0).getLease());
+    }
+
+    @Test
+    void reportsEachLossAndEachExceptionOfOnLost() throws Exception {
+        Leadership leadership = candidate(client, "a")
+                .ttl(LONG)
+                .onLost(() -> {
+                    throw new StackOverflowError();
+                })
+                .start();
+        for (int i = 0; i < 2; i++) {
+            expect("a gained");
+            direct.delete(leadership.ownership().orElseThrow().key().toStringUtf8())
+                    .join();
+            assertThat(failures.take().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+            assertThat(failures.take().getCause()).isInstanceOf(StackOverflowError.class);
+        }
+    }
+
+    @Test
+    void reportsAnOutageDuringItsCampaign() throws Exception {
+        candidate(holdingFirst(TxnRequest.class::isInstance), "a").ttl(LONG).start();
+        held.take().fail(Status.UNAVAILABLE);
+        assertThat(failures.take().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        expect("a gained");
     }
 
     /** Returns a view whose new leases have only this time left, whatever TTL was asked for. */

@@ -8,6 +8,7 @@ import dev.quoin.itests.support.CallRelay;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
@@ -304,5 +305,21 @@ final class MutexTest extends EtcdFixture {
         holders.forEach(Ownership::close);
         Await.until("both turns", () -> mutex.isDone() && withALease.isDone());
         assertThat(List.of(mutex.join(), withALease.join())).allMatch(Ownership::isHeld);
+    }
+
+    @Test
+    void aRequestWhoseLeaseEndsBeforeItsPutTakesAnother() throws Exception {
+        var request =
+                holdingFirst(TxnRequest.class::isInstance).mutex("m", LONG).lockAsync();
+        var put = held.take();
+        revoke(((TxnRequest) put.message()).getSuccess(0).getRequestPut().getLease());
+        put.pass();
+        assertThat(request.join().isHeld()).isTrue();
+    }
+
+    @Test
+    void lockInterruptiblyTakesTheLock() throws Exception {
+        client.mutex("m", LONG).asLock().lockInterruptibly();
+        assertThat(stored("m/")).hasSize(1);
     }
 }

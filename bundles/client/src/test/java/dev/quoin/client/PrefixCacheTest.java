@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.CallRelay;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -21,8 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class PrefixCacheTest extends EtcdFixture {
     private final BlockingQueue<CacheEvent> events = new LinkedBlockingQueue<>();
@@ -215,5 +219,65 @@ final class PrefixCacheTest extends EtcdFixture {
             reached.join();
             assertThat(cache.entries()).isEqualTo(stored("c/"));
         }
+    }
+
+    @Test
+    void stopsFollowingWhenItsRegularReadFails() throws Exception {
+        client.store.connection.settings.checkInterval = Duration.ofMillis(20);
+        AtomicBoolean away = new AtomicBoolean();
+        PrefixCache cache = client.intercept(new CallRelay(call -> away.get() && held.add(call)))
+                .cache("c/")
+                .onFailure(failures::add)
+                .start();
+        Await.until("the watch", cache::isFollowing);
+        away.set(true);
+        Await.until("the report", () -> {
+            held.forEach(call -> call.fail(Status.UNAVAILABLE));
+            return !failures.isEmpty();
+        });
+        assertThat(failures.take().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(cache.isFollowing()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED"})
+    void asksForASmallerPageButPassesARefusalOn(Status.Code tooLarge) throws Exception {
+        var loaded = client.intercept(new CallRelay(held::add))
+                .cache("c/")
+                .onFailure(failures::add)
+                .start()
+                .loaded();
+        var first = held.take();
+        first.fail(tooLarge.toStatus());
+        var second = held.take();
+        assertThat(((RangeRequest) second.message()).getLimit())
+                .isLessThan(((RangeRequest) first.message()).getLimit());
+        second.fail(Status.PERMISSION_DENIED);
+        assertThat(ScriptedMember.failure(loaded)).isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    @Test
+    void aWaitThatBeginsAfterTheCloseFails() throws Exception {
+        PrefixCache cache = loaded(cache());
+        cache.close();
+        assertThat(ScriptedMember.failure(cache.reached(1))).isEqualTo(Status.Code.CANCELLED);
+    }
+
+    @Test
+    void aSlowListenerGetsANewKeyThatStaysAndNoneThatHasGone() throws Exception {
+        client.store.connection.settings.backlogBytes = 0;
+        CompletableFuture<Void> returns = new CompletableFuture<>();
+        put("c/a", "");
+        PrefixCache cache = loaded(cache().onChange(event -> {
+            events.add(event);
+            returns.join();
+        }));
+        expect("CREATED c/a merged");
+        put("c/gone", "");
+        direct.delete("c/gone").join();
+        put("c/stays", "1");
+        cache.awaitRevision(put("c/stays", "2"), LONG);
+        returns.complete(null);
+        expect("CREATED c/stays merged");
     }
 }

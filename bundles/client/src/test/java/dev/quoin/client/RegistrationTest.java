@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CallRelay;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
@@ -11,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RegistrationTest extends EtcdFixture {
     private Registration register(Client through, String value) {
@@ -169,6 +173,74 @@ final class RegistrationTest extends EtcdFixture {
         awaitKeys("g/own", 0);
         assertThat(stored("g/plain")).hasSize(1);
         assertThat(stored("g/taken")).extracting(KeyValue::getModRevision).containsExactly(taken);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {RangeRequest.class, LeaseGrantRequest.class, TxnRequest.class})
+    void tellsOfARefusalAndTriesAgain(Class<?> refused) throws Exception {
+        Registration registration = holdingFirst(refused::isInstance)
+                .registration("r", "1")
+                .ttl(LONG)
+                .onFailure(failures::add)
+                .start();
+        var waiter = registration.registered();
+        held.take().fail(Status.PERMISSION_DENIED);
+        assertThat(ScriptedMember.failure(waiter)).isEqualTo(Status.Code.PERMISSION_DENIED);
+        assertThat(failures.take().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+        awaitValue("1");
+    }
+
+    @Test
+    void reportsEachLossOfItsLease() throws Exception {
+        Registration registration = register(client, "1");
+        for (int i = 0; i < 2; i++) {
+            revoke(awaitValue("1").getLease());
+            assertThat(failures.take().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+            registration.registered().join();
+        }
+    }
+
+    @Test
+    void aGroupRepeatsAFailedRemovalAndDeletesTheRestAtItsClose() throws Exception {
+        RegistrationGroup group = holdingFirst(request ->
+                        request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange())
+                .registrationGroup("g/")
+                .ttl(LONG)
+                .onFailure(failures::add)
+                .start();
+        group.put("kept", "");
+        long revision = group.registered("kept").join();
+        group.put("removed", "");
+        group.registered("removed").join();
+        group.remove("removed");
+        held.take().fail(Status.UNAVAILABLE);
+        awaitKeys("g/", 1);
+        assertThat(group.registered("kept").join()).isEqualTo(revision);
+        group.close();
+        awaitKeys("g/", 0);
+    }
+
+    @Test
+    void aRemovalAndACloseEndTheWaitForAKey() {
+        RegistrationGroup group = client.intercept(new CallRelay(held::add))
+                .registrationGroup("g/")
+                .start();
+        group.put("a", "");
+        group.put("b", "");
+        var removed = group.registered("a");
+        var closed = group.registered("b");
+        group.remove("a");
+        assertThat(ScriptedMember.failure(removed)).isEqualTo(Status.Code.CANCELLED);
+        group.close();
+        assertThat(ScriptedMember.failure(closed)).isEqualTo(Status.Code.CANCELLED);
+    }
+
+    @Test
+    void isNotRegisteredAfterItsClose() {
+        Registration registration = register(client, "1");
+        registration.close();
+        awaitKeys("r", 0);
+        assertThat(registration.isRegistered()).isFalse();
     }
 
     private void awaitDisplacement() {
