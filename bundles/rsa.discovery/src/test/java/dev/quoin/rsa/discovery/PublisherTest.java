@@ -8,7 +8,6 @@ import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
-import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
@@ -88,11 +87,12 @@ class PublisherTest {
                                         .setKey(Keys.of("/own/gone"))
                                         .setLease(1))
                                 .build());
-                    } else if (request instanceof TxnRequest txn) {
+                    } else if (request instanceof TxnRequest txn
+                            && txn.getSuccess(0).hasRequestDeleteRange()) {
                         deleted.complete(
                                 txn.getSuccess(0).getRequestDeleteRange().getKey());
                         answer(TxnResponse.getDefaultInstance());
-                    } else if (request instanceof PutRequest) {
+                    } else if (request instanceof TxnRequest) {
                         listener.onClose(Status.RESOURCE_EXHAUSTED, new Metadata());
                         refused.countDown();
                     }

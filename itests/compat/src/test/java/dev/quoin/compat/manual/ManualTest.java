@@ -46,11 +46,23 @@ class ManualTest {
 
     @Test
     void clustering() throws Exception {
+        clustering(false);
+    }
+
+    @Test
+    @Tag("long")
+    void clusteringByOneList() throws Exception {
+        clustering(true);
+    }
+
+    private void clustering(boolean byList) throws Exception {
         Page page = new Page("clustering.md");
+        String listed = page.take("for n in");
+        String bootstrapped = page.take("for n in");
         String output = run(
                 // With the check, "member add" is refused for five seconds, and each retry is another process.
                 "export ETCD_STRICT_RECONFIG_CHECK=false",
-                page.take("for n in"),
+                byList ? listed : bootstrapped,
                 "until " + page.take("etcdctl member add") + " >added; do sleep 1; done",
                 "id=$(awk '$1 == \"Member\" {print $2}' added); eval \"$(grep ^ETCD_INITIAL_CLUSTER= added)\"",
                 "bin/etcd --name m4 --initial-cluster $ETCD_INITIAL_CLUSTER --initial-cluster-state existing"

@@ -59,7 +59,9 @@ final class LateEngineTest {
 
     private static String refusal(String engine) {
         return "storage engine " + engine + " is not installed; installed engines: [xodus]. Add its storage feature;"
-                + " bin/etcd also loads its jar from <data-dir>/quoin.bundles";
+                + " bin/etcd also loads its jar from <data-dir>/quoin.bundles. If the storage engine keeps the member from running,"
+                + " move <data-dir>/member/snap/backend away and start without --storage-backend; the member then rebuilds its store"
+                + " on the default engine (docs/recovery.md#a-failing-engine-or-plugin)";
     }
 
     @Test
