@@ -160,7 +160,7 @@ collector_options() {
   case $collector in
     G1)
       default "-Xms$((heap < 64 ? heap : 64))m" "-XX:MaxNewSize=${young}m" -XX:G1NewSizePercent=25 -XX:G1HeapRegionSize=4m \
-        -XX:MaxGCPauseMillis=20 "-XX:G1MixedGCCountTarget=$((heap <= 2048 ? 4 : 12))" -XX:GCTimeRatio=1 \
+        -XX:MaxGCPauseMillis=50 "-XX:G1MixedGCCountTarget=$((heap <= 2048 ? 4 : 12))" -XX:GCTimeRatio=1 \
         -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=120000 \
         -XX:+ExplicitGCInvokesConcurrent
       user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true
