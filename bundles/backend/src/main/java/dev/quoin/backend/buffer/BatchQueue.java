@@ -37,8 +37,8 @@ public final class BatchQueue {
     private final List<Pin> pins = new ArrayList<>();
     private WriteBuffer current = new WriteBuffer();
 
-    /** When the open batch is due, as far as the writer has been told. Null if it has not been told of that batch. */
-    private @Nullable Long announcedNanos;
+    /** When the writer's last wait ends without a signal. A busy writer needs none: it looks at the open batch before it waits. */
+    private long wakeNanos = System.nanoTime();
 
     private long sealedCount;
     private long appliedCount;
@@ -125,18 +125,11 @@ public final class BatchQueue {
                 spilling = false;
                 seal(current, new WriteBuffer());
                 progress.signalAll();
-            } else if (!current.isEmpty()) {
-                announce(batching.dueNanos(current, storeBytes));
+            } else if (!current.isEmpty() && batching.dueNanos(current, storeBytes) - wakeNanos < 0) {
+                work.signal();
             }
         } finally {
             lock.unlock();
-        }
-    }
-
-    private void announce(long dueNanos) {
-        if (announcedNanos == null || announcedNanos != dueNanos) {
-            announcedNanos = dueNanos;
-            work.signal();
         }
     }
 
@@ -221,7 +214,6 @@ public final class BatchQueue {
         sealed.addFirst(batch);
         sealedCount++;
         current = next;
-        announcedNanos = null;
         view = new View(current, sealed, view.engine());
         work.signal();
     }
@@ -273,8 +265,9 @@ public final class BatchQueue {
                     return ready;
                 }
                 boolean idle = current.isEmpty() || spilling || failure != null;
-                long waitNanos =
-                        idle ? SNAPSHOT_AGE_NANOS_MAX : batching.dueNanos(current, storeBytes) - System.nanoTime();
+                long now = System.nanoTime();
+                wakeNanos = idle ? now + SNAPSHOT_AGE_NANOS_MAX : batching.dueNanos(current, storeBytes);
+                long waitNanos = wakeNanos - now;
                 if (waitNanos <= 0) {
                     seal(current, new WriteBuffer());
                     continue;
