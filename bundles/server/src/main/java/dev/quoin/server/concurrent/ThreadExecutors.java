@@ -66,6 +66,15 @@ public final class ThreadExecutors implements MemberExecutors {
         }
     }
 
+    /**
+     * The pause before a periodic task's next run. Tasks run at the multiples of their interval, so that different intervals share
+     * wake-ups. Missed runs are not made up: after a late run, the pauses are a twentieth shorter until the runs meet the multiples again.
+     */
+    static long pauseNanos(long timerAgeNanos, long intervalNanos) {
+        long untilMultiple = intervalNanos - timerAgeNanos % intervalNanos;
+        return Math.max(untilMultiple, intervalNanos - intervalNanos / 20);
+    }
+
     private static ThreadFactory daemons(String name, boolean numbered) {
         AtomicInteger number = new AtomicInteger();
         return task -> {
@@ -133,13 +142,8 @@ public final class ThreadExecutors implements MemberExecutors {
             }
         }
 
-        /**
-         * Runs the tasks at the multiples of their interval, so that different intervals share wake-ups too. Missed runs are not made up:
-         * after a late run, the pauses are a twentieth shorter until the runs meet the multiples again.
-         */
         private void repeat(long intervalNanos, List<Runnable> tasks) {
-            long untilMultiple = intervalNanos - (System.nanoTime() - originNanos) % intervalNanos;
-            schedule(Math.max(untilMultiple, intervalNanos - intervalNanos / 20), () -> {
+            schedule(pauseNanos(System.nanoTime() - originNanos, intervalNanos), () -> {
                 for (Runnable task : tasks) {
                     if (!executor.isShutdown()) {
                         guarded(task);

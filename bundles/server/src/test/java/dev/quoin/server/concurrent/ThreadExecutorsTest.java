@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ThreadExecutorsTest {
 
@@ -33,6 +35,16 @@ class ThreadExecutorsTest {
                 before = run;
             }
         }
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "300, 100, a punctual run is followed by a whole interval",
+        "302,  98, a run that ends a little late is followed by one at the next multiple",
+        "360,  95, after a late run the pause is only a twentieth shorter"
+    })
+    void periodicRunsMeetTheMultiplesOfTheirInterval(long timerAge, long pause, String why) {
+        assertThat(ThreadExecutors.pauseNanos(timerAge, 100)).as(why).isEqualTo(pause);
     }
 
     @Test
