@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CatchUpTest {
     @Test
@@ -76,6 +78,26 @@ class CatchUpTest {
         }
         assertThat(listener.events.values()).hasSize(2_000).allMatch(events -> events.size() == 1);
         assertThat(history.reads()).as("the first read finds that it is large").isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void megabytesOfEventsStayInMemoryOnlyWhileAWatcherIsBehind(boolean behind, int reads) throws Exception {
+        RecordedHistory history = new RecordedHistory();
+        WatchHub hub = new WatchHub(history, Meters.NONE, () -> 0);
+        RecordingListener listener = new RecordingListener();
+        WatchStream stream = hub.open(listener);
+        hub.published(2, history.write(Map.of("0/key", "v")));
+        if (behind) {
+            stream.create(prefix(0, 2));
+        }
+        for (long revision = 3; revision < 15; revision++) {
+            hub.published(revision, history.write(Map.of("1/key", "v".repeat(100_000))));
+        }
+        long late = stream.create(prefix(1, 2));
+        finish(hub);
+        assertThat(listener.eventsOf(late)).hasSize(12);
+        assertThat(history.reads()).isEqualTo(reads);
     }
 
     private static WatchSpec prefix(int number, long start) {
