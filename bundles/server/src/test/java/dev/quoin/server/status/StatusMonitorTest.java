@@ -37,6 +37,7 @@ class StatusMonitorTest {
     private final Map<String, Function<String, CompletableFuture<PeerResponse>>> peers = new HashMap<>();
     private final List<String> asked = new ArrayList<>();
     private String gate = "";
+    private boolean serving = true;
     private final LocalMember self = new LocalMember(
             1,
             9,
@@ -46,7 +47,8 @@ class StatusMonitorTest {
             () -> filters,
             () -> gate,
             Map::of);
-    private final StatusMonitor monitor = new StatusMonitor(() -> Optional.of(self), executors, Meters.NONE);
+    private final StatusMonitor monitor =
+            new StatusMonitor(() -> serving ? Optional.of(self) : Optional.empty(), executors, Meters.NONE);
 
     @BeforeEach
     void start() {
@@ -87,6 +89,17 @@ class StatusMonitorTest {
 
         executors.pass(Duration.ofMinutes(2));
         assertThat(questionsIn(Duration.ofSeconds(30))).isEqualTo(2 * 6);
+    }
+
+    @Test
+    void aMemberThatHasCaughtUpAgainAsksAtOnceInAQuietCluster() {
+        add(2, path -> withFilter(2, "idle"));
+        executors.pass(Duration.ofMinutes(2));
+        serving = false;
+        executors.pass(POLL);
+        serving = true;
+        assertThat(questionsIn(Duration.ofMillis(StatusMonitor.TICK_MILLIS))).isEqualTo(1);
+        assertThat(questionsIn(Duration.ofSeconds(30))).isEqualTo(6);
     }
 
     private int questionsIn(Duration time) {

@@ -33,6 +33,26 @@ class PacedFreeSpaceTest {
     }
 
     @Test
+    void aMemberIsQuietAgainAfterABurst() {
+        written = 1 << 30;
+        aQuietMemberWithRoomAsksTheDiskInEveryTenthRun();
+    }
+
+    @Test
+    void aFullDiskIsNoticedLongBeforeTheWritesHaveUsedTheRoomForTheAlarm() {
+        assertThat(space.getAsLong()).isEqualTo(free);
+        free = 0;
+        written += 128 << 10;
+        assertThat(space.getAsLong()).isZero();
+    }
+
+    @Test
+    void aDiskIsAskedInEveryRunBeforeItsSpaceCountsAsLow() {
+        free = 4 * SpaceWatch.RESERVE_BYTES;
+        aDiskWithLittleRoomIsAskedInEveryRun();
+    }
+
+    @Test
     void aDiskWithLittleRoomIsAskedInEveryRun() {
         for (int run = 0; run < 20; run++) {
             free--;
