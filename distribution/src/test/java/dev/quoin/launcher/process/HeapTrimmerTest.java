@@ -44,6 +44,23 @@ class HeapTrimmerTest {
         assertThat(collectionsIn(100, 204)).isEqualTo(2);
     }
 
+    @Test
+    void collectsAHeapThatHasOutgrownItsDataBeforeTheFirstCheck() {
+        assertThat(isDue(400, 300)).isTrue();
+    }
+
+    @Test
+    void waitsAWholeIntervalAfterEachCollection() {
+        assertThat(collectionsIn(1, 400)).isEqualTo(1);
+        assertThat(isDue(300, 20)).isFalse();
+    }
+
+    @Test
+    void twoRegularCollectionsFollowOneThatDidNotShrinkTheHeap() {
+        assertThat(isDue(400, 300)).isTrue();
+        assertThat(collectionsIn(100, 400)).isEqualTo(2);
+    }
+
     /** Counts the collections of a heap that has little free space, in so many regular intervals. */
     private long collectionsIn(int intervals, long heapMebibytes) {
         return IntStream.range(0, intervals * HeapTrimmer.CHECKS_BETWEEN_REGULAR)
