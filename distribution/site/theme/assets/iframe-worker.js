@@ -1,3 +1,5 @@
+/* global searchSource */
+
 // The theme's only worker is that of the search.
 window.Worker = class extends Worker {
   // Browsers start no worker from a file: URL, but they do from a blob. hooks.py writes searchSource.
