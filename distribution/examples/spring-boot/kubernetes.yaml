@@ -96,7 +96,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 8Gi}
+          requests: {storage: 13Gi}
 ---
 # The pods' names. Members must find each other before they are ready.
 apiVersion: v1

@@ -26,4 +26,4 @@ spec:
     persistentVolumeClaimSpec:
       accessModes: [ReadWriteOnce]
       resources:
-        requests: {storage: 8Gi}
+        requests: {storage: 13Gi}
