@@ -46,7 +46,7 @@ final class BackendMigrations {
                     "no storage engine " + engine + " is installed",
                     "Installed engines: "
                             + engines.stream().map(InstalledBackend::name).collect(Collectors.joining(", "))
-                            + ". The feature storage-" + engine + " may provide it (quoin features).");
+                            + ". To add one, install its feature (quoin features) or its jar (quoin bundle install).");
         }
     }
 

@@ -117,7 +117,10 @@ final class BackendMigrationsTest {
             assertThat(refusal.reason()).isEqualTo("the storage engine stopped is not running");
             assertThat(refusal.advice()).isEqualTo("quoin bundle start backend.stopped");
         });
-        assertThatThrownBy(() -> moves.check("bolt")).hasMessageContaining("no storage engine bolt is installed");
+        assertThatThrownBy(() -> moves.check("bolt")).isInstanceOfSatisfying(OperationException.class, refusal -> {
+            assertThat(refusal.reason()).isEqualTo("no storage engine bolt is installed");
+            assertThat(refusal.advice()).contains("quoin bundle install").doesNotContain("storage-bolt");
+        });
     }
 
     @Test
