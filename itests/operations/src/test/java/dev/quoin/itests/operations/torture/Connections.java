@@ -31,7 +31,9 @@ final class Connections implements AutoCloseable {
     }
 
     Transport transport(Protocol protocol, Node node) {
-        Transport transport = protocol == Protocol.GRPC ? new GrpcTransport(node) : new JsonTransport(node, http);
+        Transport transport = protocol == Protocol.GRPC
+                ? new GrpcTransport(node.member().clientPort())
+                : new JsonTransport(node, http);
         opened.add(transport);
         return transport;
     }

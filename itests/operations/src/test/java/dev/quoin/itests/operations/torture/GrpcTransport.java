@@ -13,6 +13,8 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** A gRPC channel that never retries and never delays a reconnection. */
 final class GrpcTransport implements Transport {
@@ -20,8 +22,8 @@ final class GrpcTransport implements Transport {
 
     private final ManagedChannel channel;
 
-    GrpcTransport(Node node) {
-        channel = ManagedChannelBuilder.forAddress("127.0.0.1", node.member().clientPort())
+    GrpcTransport(int port) {
+        channel = ManagedChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()
                 .disableRetry()
                 .build();
@@ -60,7 +62,14 @@ final class GrpcTransport implements Transport {
 
             @Override
             public void sendBehind(Q request) throws InterruptedException {
-                send(request);
+                try {
+                    call.write(request, 0, TimeUnit.SECONDS);
+                } catch (TimeoutException expected) {
+                    // A stream that the member has ended takes no request, and tells its status only after all its
+                    // responses are read. Waiting here would therefore never end.
+                } catch (StatusException e) {
+                    throw e.getStatus().asRuntimeException();
+                }
             }
 
             @Override
