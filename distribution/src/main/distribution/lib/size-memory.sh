@@ -130,7 +130,8 @@ warn_of_tool_memory() {
       case $kind in anon | total_rss) used=$((amount / 1048576)) ;; esac
     done <"$statistics"
   done
-  [ "$used" -ge 32 ] && [ $((memory - used)) -lt 48 ] || return 0
+  # A single put takes about 45 MiB, and the warning must come before the memory runs out.
+  [ "$used" -ge 32 ] && [ $((memory - used)) -lt 64 ] || return 0
   echo "${0##*/}: warning: this container already uses $used of its $memory MiB, so a second JVM could get the member killed;" \
     "run the command in another container, raise the memory limit, or set QUOIN_MEMORY_CHECK=off" >&2
 }
