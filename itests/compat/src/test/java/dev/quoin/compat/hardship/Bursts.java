@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -30,15 +32,22 @@ final class Bursts {
     private static final int SMALL_BYTES = 11_000;
     private static final int LISTS = 20;
     private static final int LISTED_KEYS = 12;
+    private static final int READS = 1_000;
+    private static final int READ_BYTES = 200_000;
     private static final int THREADS_MAX = PUTS;
 
     private Bursts() {}
 
     static void run(Trial trial, ToIntFunction<Side> port, int watchStreams) {
-        trial.load("100 puts of 1 MB", side -> puts(port.applyAsInt(side)));
+        runWithSmallResponses(trial, port, watchStreams);
         trial.load("12 transactions of 1.4 MB", side -> transactions(port.applyAsInt(side)));
-        trial.load(watchStreams + " watch streams", side -> watchers(port.applyAsInt(side), watchStreams));
         trial.load("20 lists of 12 MB", side -> lists(port.applyAsInt(side)));
+        trial.load("1,000 reads of 200 kB", side -> reads(port.applyAsInt(side)));
+    }
+
+    static void runWithSmallResponses(Trial trial, ToIntFunction<Side> port, int watchStreams) {
+        trial.load("100 puts of 1 MB", side -> puts(port.applyAsInt(side)));
+        trial.load(watchStreams + " watch streams", side -> watchers(port.applyAsInt(side), watchStreams));
     }
 
     /** Random, so that no compression makes it small. */
@@ -118,6 +127,20 @@ final class Bursts {
                                             .getKvsList())
                             .hasSize(LISTED_KEYS)
                             .allMatch(pair -> pair.getValue().equals(value)));
+        }
+    }
+
+    /** Many responses end while others fill the connection, which a load balancer must not take for an error. */
+    static void reads(int port) {
+        ByteString value = value(READ_BYTES);
+        PutRequest put = Calls.put("read", value).build();
+        RangeRequest get = Calls.get("read").build();
+        try (Client client = new Client(port)) {
+            Calls.retried(client, () -> patient(client).put(put));
+            inParallel(READS, index -> {
+                var response = Calls.retried(client, () -> patient(client).range(get));
+                assertThat(response.getKvsList()).singleElement().matches(pair -> value.equals(pair.getValue()));
+            });
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.quoin.compat.hardship;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Ports;
@@ -19,9 +21,12 @@ import java.util.function.ToIntFunction;
 enum LoadBalancer {
     HAPROXY_TCP("HAProxy, by connection"),
     HAPROXY("HAProxy, by call"),
+    /** Calls share the connections to a member, as the manual advises for a newer HAProxy than Debian 12 has. */
+    HAPROXY_SHARED("HAProxy, by call"),
     NGINX("nginx");
 
     private static final Path MANUAL = Path.of("../../distribution/docs/load-balancers.md");
+    private static final String NO_SHARING = " max-reuse 0";
     private static final int WATCH_STREAMS = 500;
 
     /** Longer than nginx's default time-outs, and than the member's time-out for stalls. */
@@ -48,7 +53,12 @@ enum LoadBalancer {
             client.watches().watch(events).onNext(Calls.watch(key, first));
         });
         long begun = System.nanoTime();
-        Bursts.run(trial, port, WATCH_STREAMS);
+        if (this == HAPROXY_SHARED) {
+            // HAProxy 2.6.12 cuts off concurrent large responses on a shared connection, those of etcd too.
+            Bursts.runWithSmallResponses(trial, port, WATCH_STREAMS);
+        } else {
+            Bursts.run(trial, port, WATCH_STREAMS);
+        }
         SlowReaders.run(trial, port);
         Await.millis(Math.max(0, SILENCE.minusNanos(System.nanoTime() - begun).toMillis()));
         trial.load("the silent watch gets an event", side -> {
@@ -89,6 +99,10 @@ enum LoadBalancer {
             }
         }
         text = text.replaceFirst("(bind|listen) :?2379", "$1 127.0.0.1:" + port);
+        if (this == HAPROXY_SHARED) {
+            assertThat(text).contains(NO_SHARING);
+            text = text.replace(NO_SHARING, "");
+        }
         if (this != NGINX) {
             // etcd 3.4 has no /readyz.
             return members.get(0).kind() == Server.Kind.ETCD ? text.replace("/readyz", "/version") : text;
