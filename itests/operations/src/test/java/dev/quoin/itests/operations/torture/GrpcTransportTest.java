@@ -14,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,7 +27,7 @@ final class GrpcTransportTest {
     @Test
     @Timeout(60)
     void aClientThatKeepsSendingReadsAnEndedStreamToItsStatus() throws Exception {
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
                 .addService(ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
                         .addMethod(WatchGrpc.getWatchMethod(), (call, headers) -> endAtTheSecondRequest(call))
