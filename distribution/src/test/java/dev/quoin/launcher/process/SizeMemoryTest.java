@@ -75,7 +75,7 @@ class SizeMemoryTest {
     @CsvSource({
         "memory.max, anon, 128, 100, false",
         "memory/memory.limit_in_bytes, total_rss, 128, 100, false",
-        "memory.max, anon, 128, 73, false",
+        "memory.max, anon, 128, 65, false",
         "memory.max, anon, 128, 64, true",
         "memory.max, anon, 256, 150, true",
         "memory.max, anon, 48, 2, true"

@@ -39,14 +39,19 @@ final class Bursts {
     private Bursts() {}
 
     static void run(Trial trial, ToIntFunction<Side> port, int watchStreams) {
-        runWithSmallResponses(trial, port, watchStreams);
-        trial.load("12 transactions of 1.4 MB", side -> transactions(port.applyAsInt(side)));
+        writesAndWatches(trial, port, watchStreams, /* previousValues= */ true);
         trial.load("20 lists of 12 MB", side -> lists(port.applyAsInt(side)));
         trial.load("1,000 reads of 200 kB", side -> reads(port.applyAsInt(side)));
     }
 
     static void runWithSmallResponses(Trial trial, ToIntFunction<Side> port, int watchStreams) {
+        writesAndWatches(trial, port, watchStreams, /* previousValues= */ false);
+    }
+
+    private static void writesAndWatches(
+            Trial trial, ToIntFunction<Side> port, int watchStreams, boolean previousValues) {
         trial.load("100 puts of 1 MB", side -> puts(port.applyAsInt(side)));
+        trial.load("12 transactions of 1.4 MB", side -> transactions(port.applyAsInt(side), previousValues));
         trial.load(watchStreams + " watch streams", side -> watchers(port.applyAsInt(side), watchStreams));
     }
 
@@ -68,13 +73,13 @@ final class Bursts {
                         .build());
     }
 
-    /** Each asks for the previous values, so its response is as large as its request. */
-    static void transactions(int port) {
+    /** With the previous values, each response is as large as its request. */
+    static void transactions(int port, boolean previousValues) {
         ByteString value = value(SMALL_BYTES);
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = 0; i < PUTS_IN_TRANSACTION - 1; i++) {
             txn.addSuccess(RequestOp.newBuilder()
-                    .setRequestPut(Calls.put("small/" + i, value).setPrevKv(true)));
+                    .setRequestPut(Calls.put("small/" + i, value).setPrevKv(previousValues)));
         }
         writeAtOnce(port, TRANSACTIONS, "transaction", txn.build());
     }

@@ -76,8 +76,7 @@ record Row(String trouble, Target target, Setup setup, Script script) {
                 Target.FOLLOWER,
                 Target.LEADER);
         add(rows, "bursts", Setup.PLAIN, Row::bursts, Target.FOLLOWER, Target.LEADER);
-        add(rows, "haproxy", Setup.PLAIN, LoadBalancer.HAPROXY::run, Target.LEADER);
-        add(rows, "haproxy-shared", Setup.PLAIN, LoadBalancer.HAPROXY_SHARED::run, Target.LEADER);
+        add(rows, "haproxy-shared", Setup.PLAIN, LoadBalancer.HAPROXY_SHARED::run, Target.LEADER, Target.ALL);
         add(rows, "nginx", Setup.PLAIN, LoadBalancer.NGINX::run, Target.LEADER);
         add(rows, "haproxy-tcp", Setup.PLAIN, LoadBalancer.HAPROXY_TCP::run, Target.ALL);
         add(rows, "haproxy", Setup.PLAIN, LoadBalancer.HAPROXY::run, Target.ALL);

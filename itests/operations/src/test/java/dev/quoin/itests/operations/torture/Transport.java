@@ -20,7 +20,7 @@ interface Transport extends AutoCloseable {
     interface Duplex<Q, R> extends AutoCloseable {
         void send(Q request) throws InterruptedException;
 
-        /** Sends a further request without waiting for an answer to the last one, where the transport can. */
+        /** Sends a further request before the last one is answered, or drops it if the stream cannot take it now. */
         default void sendBehind(Q request) throws InterruptedException {}
 
         R receive() throws InterruptedException;
