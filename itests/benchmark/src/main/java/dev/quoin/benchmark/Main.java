@@ -22,7 +22,7 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            String cpus = Set.of("--production", "--store", "--objects", "--ordinary", "--recipes")
+            String cpus = Set.of("--production", "--store", "--objects", "--ordinary", "--recipes", "--starts")
                             .contains(group)
                     ? Options.BOTH_CPUS
                     : options.serverCpus;
