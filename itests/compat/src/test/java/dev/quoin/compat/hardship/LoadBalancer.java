@@ -1,6 +1,7 @@
 package dev.quoin.compat.hardship;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
@@ -44,7 +45,7 @@ enum LoadBalancer {
         ToIntFunction<Side> port = side -> Objects.requireNonNull(ports.get(side));
         String key = "silent/" + this + "/" + target;
         trial.load("a watch begins", side -> {
-            ports.put(side, start(side, target.of(side)));
+            ports.put(side, start(side, target.of(side), Server::clientPort));
             Client client = new Client(port.applyAsInt(side));
             side.endWith(client::close);
             EventCounter events = new EventCounter();
@@ -69,11 +70,29 @@ enum LoadBalancer {
         });
     }
 
-    /** Starts it until the row ends, and returns its port. */
-    private int start(Side side, List<Server> members) throws IOException {
+    /** The last member refuses connections, as after a stop, and the health check has not noticed that yet. */
+    void skipStoppedMember(Trial trial, Row.Target target) {
+        trial.load(this + ": puts beside a stopped member", side -> {
+            List<Server> members = target.of(side);
+            Server stopped = members.get(members.size() - 1);
+            int port = start(side, members, member -> member.equals(stopped) ? Ports.free() : member.clientPort());
+            for (int i = 0; i < 2 * members.size(); i++) {
+                try (Client client = new Client(port)) {
+                    // An assertion, because a trial excuses an outage that etcd has too.
+                    assertThatCode(() -> client.keyValues()
+                                    .put(Calls.put("balanced", Calls.bytes("v")).build()))
+                            .as("a put through %s", this)
+                            .doesNotThrowAnyException();
+                }
+            }
+        });
+    }
+
+    /** Starts it until the row ends, and returns its port. Calls go to {@code callPort}, and health checks to the client port. */
+    private int start(Side side, List<Server> members, ToIntFunction<Server> callPort) throws IOException {
         int port = Ports.free();
         Path directory = Files.createDirectories(Path.of(members.get(0).data() + ".balancer-" + port));
-        String file = Files.writeString(directory.resolve("settings"), settings(members, port))
+        String file = Files.writeString(directory.resolve("settings"), settings(members, callPort, port))
                 .toString();
         ProcessBuilder command = this == NGINX
                 ? new ProcessBuilder("/usr/sbin/nginx", "-p", directory.toString(), "-e", "stderr", "-c", file)
@@ -86,14 +105,15 @@ enum LoadBalancer {
         return port;
     }
 
-    private String settings(List<Server> members, int port) throws IOException {
+    private String settings(List<Server> members, ToIntFunction<Server> callPort, int port) throws IOException {
         String page = Files.readString(MANUAL);
         String text = page.substring(page.indexOf("## " + heading)).split("```\\w*\n", -1)[1];
         for (int i = 0; i < Side.MEMBERS; i++) {
             String address = "10.0.0." + (i + 1) + ":2379";
             if (i < members.size()) {
-                int member = members.get(i).clientPort();
-                text = text.replace(address, "127.0.0.1:" + member + (this == NGINX ? "" : " port " + member));
+                Server member = members.get(i);
+                String check = this == NGINX ? "" : " port " + member.clientPort();
+                text = text.replace(address, "127.0.0.1:" + callPort.applyAsInt(member) + check);
             } else {
                 text = text.replaceFirst(".*" + address + ".*\n", "");
             }

@@ -80,6 +80,9 @@ record Row(String trouble, Target target, Setup setup, Script script) {
         add(rows, "nginx", Setup.PLAIN, LoadBalancer.NGINX::run, Target.LEADER);
         add(rows, "haproxy-tcp", Setup.PLAIN, LoadBalancer.HAPROXY_TCP::run, Target.ALL);
         add(rows, "haproxy", Setup.PLAIN, LoadBalancer.HAPROXY::run, Target.ALL);
+        add(rows, "stopped-behind-haproxy-tcp", Setup.PLAIN, LoadBalancer.HAPROXY_TCP::skipStoppedMember, Target.ALL);
+        add(rows, "stopped-behind-haproxy", Setup.PLAIN, LoadBalancer.HAPROXY::skipStoppedMember, Target.ALL);
+        add(rows, "stopped-behind-nginx", Setup.PLAIN, LoadBalancer.NGINX::skipStoppedMember, Target.ALL);
         // The snapshot comes first, while the store holds little more than what the follower misses.
         add(rows, "slow-link-snapshot", Setup.FREQUENT_SNAPSHOTS, SlowLink.BY_SNAPSHOT::run, Target.FOLLOWER);
         add(rows, "slow-link-log", Setup.FREQUENT_SNAPSHOTS, SlowLink.BY_LOG::run, Target.FOLLOWER);
