@@ -29,7 +29,8 @@ final class ClusterProcesses implements AutoCloseable {
     /** A JVM that has just started spends a third of a processor on a hundred requests a second. */
     private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(50);
 
-    private static final Duration CATCH_UP_STALL = Duration.ofSeconds(10);
+    /** A member that is not ready leaves a call unanswered, and the next put waits for that call. */
+    private static final Duration CATCH_UP_CALL_LIMIT = Duration.ofMillis(250);
 
     private final Subject subject;
     private final Path directory = Files.createTempDirectory("benchmark-");
@@ -100,7 +101,7 @@ final class ClusterProcesses implements AutoCloseable {
             long id = Await.answer("member add", () -> membership.memberAdd(request))
                     .getMember()
                     .getID();
-            long revision = revision(toLeader);
+            long revision = revision(toLeader, ServerProcess.STEP_LIMIT);
             long begun = System.nanoTime();
             cluster.startAnnounced(added);
             Await.that(added + " to catch up")
@@ -109,10 +110,8 @@ final class ClusterProcesses implements AutoCloseable {
                     .ignoreException(StatusRuntimeException.class)
                     .until(() -> {
                         // A new member of etcd 3.7 can stay unready after its snapshot until another entry is applied.
-                        if (System.nanoTime() - begun > CATCH_UP_STALL.toNanos()) {
-                            StartRows.put(leader, "stalled");
-                        }
-                        return revision(toAdded) >= revision;
+                        StartRows.put(toLeader, "catching-up");
+                        return revision(toAdded, CATCH_UP_CALL_LIMIT) >= revision;
                     });
             double seconds = (System.nanoTime() - begun) / 1e9;
             Await.answer(
@@ -125,11 +124,11 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    private static long revision(Connections to) {
+    private static long revision(Connections to, Duration limit) {
         ManagedChannel channel = to.channels().get(0);
         channel.resetConnectBackoff();
         return MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
                 .status(StatusRequest.getDefaultInstance())
                 .getHeader()
                 .getRevision();

@@ -60,14 +60,18 @@ final class StartRows {
 
     static void put(ServerProcess server, String key) throws IOException {
         try (Connections to = new Connections(server, 1)) {
-            KVGrpc.newBlockingStub(to.channels().get(0))
-                    .withWaitForReady()
-                    .withDeadlineAfter(1, TimeUnit.MINUTES)
-                    .put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8(key))
-                            .setValue(ByteString.copyFrom(new byte[Requests.VALUE_BYTES]))
-                            .build());
+            put(to, key);
         }
+    }
+
+    static void put(Connections to, String key) {
+        KVGrpc.newBlockingStub(to.channels().get(0))
+                .withWaitForReady()
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setValue(ByteString.copyFrom(new byte[Requests.VALUE_BYTES]))
+                        .build());
     }
 
     private void throughKubernetes(@Nullable String program) throws IOException, InterruptedException {
