@@ -36,6 +36,13 @@
       <artifactId>slf4j-api</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- Only its constants are used, which the compiler inlines. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Built before: its target folder is what the jar carries. -->
     <dependency>
       <groupId>dev.quoin</groupId>

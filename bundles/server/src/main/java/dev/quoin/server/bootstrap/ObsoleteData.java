@@ -2,6 +2,7 @@ package dev.quoin.server.bootstrap;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -19,7 +20,6 @@ import org.slf4j.LoggerFactory;
 /** The data of a member that has left its cluster, or whose place another process has. It is set aside, so that the member can join anew. */
 public final class ObsoleteData {
     private static final Logger LOG = LoggerFactory.getLogger(ObsoleteData.class);
-    private static final String SET_ASIDE = DataDirectory.MEMBER + ".set-aside";
 
     private final MemberOptions options;
     private final MemberDependencies dependencies;
@@ -70,15 +70,15 @@ public final class ObsoleteData {
     void setAside() throws IOException, BootException {
         String departure = files.departure();
         boolean replaces = joinsByItself() && dependencies.discovery().replaces();
-        boolean left = departure.equals(MembershipFiles.LEFT);
-        if (departure.isEmpty() || departure.equals(MembershipFiles.LEAVING) || (left && !replaces)) {
+        boolean left = departure.equals(DataLayout.LEFT);
+        if (departure.isEmpty() || departure.equals(DataLayout.LEAVING) || (left && !replaces)) {
             return;
         } else if (!replaces && !options.isListed()) {
             throw new BootException(
                     departure + ". To join that cluster anew, start with --members, or with --join and --join-replace."
                             + " To go on with this data, stop the other processes and delete " + files.departurePath());
         }
-        Path kept = options.directory().root().resolve(SET_ASIDE);
+        Path kept = options.directory().root().resolve(DataLayout.SET_ASIDE);
         move(kept);
         LOG.atWarn()
                 .addKeyValue("path", kept)
@@ -95,7 +95,7 @@ public final class ObsoleteData {
         Disk disk = dependencies.disk();
         DataDirectory directory = options.directory();
         Path member = directory.root().resolve(DataDirectory.MEMBER);
-        Path keptLog = directory.wal().resolve(SET_ASIDE);
+        Path keptLog = directory.wal().resolve(DataLayout.SET_ASIDE);
         if (disk.exists(kept)) {
             disk.delete(keptLog);
             disk.delete(kept);

@@ -2,6 +2,7 @@ package dev.quoin.server.config;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.gocompat.datadir.DataLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -15,13 +16,15 @@ import java.nio.file.Path;
 public record DataDirectory(Path root, Path wal, Path snap) {
 
     /** The directory below the root that holds all of a member's files. */
-    public static final String MEMBER = "member";
+    public static final String MEMBER = DataLayout.MEMBER;
 
     /** The directories below {@code root}; {@code walDir} is the value of {@code --wal-dir}, or the empty string. */
     public static DataDirectory of(Path root, String walDir) {
         Path member = root.resolve(MEMBER);
         return new DataDirectory(
-                root, walDir.isEmpty() ? member.resolve("wal") : Path.of(walDir), member.resolve("snap"));
+                root,
+                walDir.isEmpty() ? member.resolve(DataLayout.WAL) : Path.of(walDir),
+                member.resolve(DataLayout.SNAP));
     }
 
     /** The bbolt file of an etcd that had this directory before. */
@@ -46,7 +49,7 @@ public record DataDirectory(Path root, Path wal, Path snap) {
 
     /** The file that an operator creates to have a member of {@code --members} continue alone, once. */
     public Path forceRequest() {
-        return root.resolve("force-new-cluster");
+        return root.resolve(DataLayout.FORCE_REQUEST);
     }
 
     /** The directory of the backend, on any engine. */

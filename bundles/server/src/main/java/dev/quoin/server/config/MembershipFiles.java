@@ -1,6 +1,13 @@
 package dev.quoin.server.config;
 
+import static dev.quoin.gocompat.datadir.DataLayout.DEPARTURE;
+import static dev.quoin.gocompat.datadir.DataLayout.FORCED;
+import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
+import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
+import static dev.quoin.gocompat.datadir.DataLayout.NEW_ID;
+
 import dev.quoin.api.env.Disk;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MembershipJson;
@@ -15,17 +22,6 @@ import java.util.OptionalLong;
  * formats. Any thread that may block.
  */
 public final class MembershipFiles {
-    /** The {@link #departure} that {@code quoin-embedded} writes before it asks for the member's removal. */
-    public static final String LEAVING = "leaving";
-    /** The {@link #departure} that {@code quoin-embedded} writes after that removal. */
-    public static final String LEFT = "left";
-
-    private static final String NEW_ID = "new-id";
-    static final String FOUNDERS = "founders";
-    static final String JOINING = "joining";
-    private static final String DEPARTURE = "departure";
-    private static final String FORCED = "forced";
-
     private final TextFiles files;
 
     public MembershipFiles(DataDirectory directory, Disk disk) {
@@ -68,7 +64,7 @@ public final class MembershipFiles {
         setMembers(JOINING, members);
     }
 
-    /** Returns {@link #LEAVING}, {@link #LEFT}, why the data is no longer that of a member, or the empty string. */
+    /** Returns {@link DataLayout#LEAVING}, {@link DataLayout#LEFT}, why the data is no longer that of a member, or the empty string. */
     public String departure() throws IOException {
         return line(DEPARTURE);
     }

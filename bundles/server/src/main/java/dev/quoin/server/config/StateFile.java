@@ -1,5 +1,13 @@
 package dev.quoin.server.config;
 
+import static dev.quoin.gocompat.datadir.DataLayout.FENCED;
+import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
+import static dev.quoin.gocompat.datadir.DataLayout.JOINED;
+import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
+import static dev.quoin.gocompat.datadir.DataLayout.OWED;
+import static dev.quoin.gocompat.datadir.DataLayout.REBUILT;
+import static dev.quoin.gocompat.datadir.DataLayout.STATE;
+import static dev.quoin.gocompat.datadir.DataLayout.UPGRADED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.env.Disk;
@@ -29,12 +37,6 @@ public final class StateFile {
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
     private static final int VERSION = 1;
 
-    private static final String STATE = "state";
-    private static final String FENCED = "fenced";
-    private static final String JOINED = "joined";
-    private static final String OWED = "owed";
-    private static final String REBUILT = "rebuilt";
-    private static final String UPGRADED = "upgraded";
     private static final Pattern HEAD = Pattern.compile("quoin-state (\\d{1,9})\n");
     private static final Pattern FIELDS = Pattern.compile("""
             quoin-state 1
@@ -126,8 +128,7 @@ public final class StateFile {
 
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
-        for (String name : List.of(
-                STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED, MembershipFiles.FOUNDERS, MembershipFiles.JOINING)) {
+        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED, FOUNDERS, JOINING)) {
             files.set(name, null);
         }
     }

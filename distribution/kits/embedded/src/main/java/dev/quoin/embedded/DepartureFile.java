@@ -2,6 +2,7 @@ package dev.quoin.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,11 +17,11 @@ record DepartureFile(Path dataDirectory) {
 
     /** With this state, the next start asks the cluster whether the removal took place. */
     void leaving() {
-        write("leaving");
+        write(DataLayout.LEAVING);
     }
 
     void left() {
-        write("left");
+        write(DataLayout.LEFT);
     }
 
     void stayed() {
@@ -29,8 +30,8 @@ record DepartureFile(Path dataDirectory) {
 
     /** A member must be able to leave because its disk has failed. */
     private void write(String state) {
-        Path file = dataDirectory.resolve("member/snap/departure");
-        Path next = file.resolveSibling("departure.leave.tmp");
+        Path file = dataDirectory.resolve(Path.of(DataLayout.MEMBER, DataLayout.SNAP, DataLayout.DEPARTURE));
+        Path next = file.resolveSibling(DataLayout.DEPARTURE + ".leave.tmp");
         try {
             // Unlike a channel, a stream is not closed by an interrupt of the application's thread.
             try (FileOutputStream out = new FileOutputStream(next.toFile())) {

@@ -1,5 +1,6 @@
 package dev.quoin.server.service.cluster;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.PeerState;
@@ -118,7 +119,7 @@ public final class Departures {
         boolean replaces =
                 own.joinsByItself() && member.dependencies().discovery().replaces();
         if (replaces && wasLeaving) {
-            obsolete(MembershipFiles.LEFT);
+            obsolete(DataLayout.LEFT);
         } else if (member.options().isListed()) {
             askWhoRemoved(ATTEMPTS, stayOut);
         } else if (joining.isEmpty()) {

@@ -1,0 +1,44 @@
+package dev.quoin.gocompat.datadir;
+
+/**
+ * The names in a data directory. The manual's {@code formats/data-directory.md} has the files' formats. All are compile-time constants, so a
+ * module that uses only them need not embed this class.
+ */
+public final class DataLayout {
+    /** The directory below {@code --data-dir} that holds all of a member's files. */
+    public static final String MEMBER = "member";
+
+    /** Where {@link #MEMBER} is moved when the member joins anew. */
+    public static final String SET_ASIDE = MEMBER + ".set-aside";
+
+    /** The file below {@code --data-dir} by which an operator has a member of {@code --members} continue alone. */
+    public static final String FORCE_REQUEST = "force-new-cluster";
+
+    /** The directory of the log below {@link #MEMBER}, unless there is a {@code --wal-dir}. */
+    public static final String WAL = "wal";
+
+    /** The directory below {@link #MEMBER} that holds the snapshots, the backend and the files that follow. */
+    public static final String SNAP = "snap";
+
+    public static final String STATE = "state";
+    public static final String JOINED = "joined";
+    public static final String NEW_ID = "new-id";
+    public static final String FOUNDERS = "founders";
+    public static final String JOINING = "joining";
+    public static final String DEPARTURE = "departure";
+    public static final String FORCED = "forced";
+
+    // Builds before 1.0.0 have these four in place of the state file.
+    public static final String FENCED = "fenced";
+    public static final String OWED = "owed";
+    public static final String REBUILT = "rebuilt";
+    public static final String UPGRADED = "upgraded";
+
+    /** The content of {@link #DEPARTURE} before an embedded member asks for its removal. */
+    public static final String LEAVING = "leaving";
+
+    /** The content of {@link #DEPARTURE} after that removal. */
+    public static final String LEFT = "left";
+
+    private DataLayout() {}
+}
