@@ -10,8 +10,7 @@ import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedHashes.Applied;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberIds;
-import dev.quoin.server.membership.ProtocolVersions;
-import dev.quoin.server.membership.Releases;
+import dev.quoin.server.membership.PeerSoftware;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -68,15 +67,7 @@ public final class QuoinHandlers {
             index = 0;
         }
         if (index <= 0) {
-            Responses.refuse(
-                    responder,
-                    400,
-                    Map.of(
-                            ProtocolVersions.HEADER,
-                            Integer.toString(ProtocolVersions.CURRENT),
-                            Releases.HEADER,
-                            Releases.OWN),
-                    "index is not a positive number");
+            Responses.refuse(responder, 400, PeerSoftware.ownHeaders(), "index is not a positive number");
             return;
         }
         Applied found = hashes.at(index);

@@ -1,7 +1,6 @@
 package dev.quoin.server.membership;
 
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.api.peer.PeerResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,19 +18,12 @@ import org.slf4j.LoggerFactory;
  * behaviour depends on a release: that is what {@link ProtocolVersions} is for. Any thread.
  */
 public final class Releases {
-    /** Sent beside {@link ProtocolVersions#HEADER}. */
-    public static final String HEADER = "x-quoin-release";
-
     /** The release that this bundle was built as. */
     public static final String OWN = own();
 
-    private static final String ETCD = "etcd";
-    private static final String UNANNOUNCED = "pre-1.0";
-
     /** The text becomes a metric's label. */
-    private static final Pattern VERSION = Pattern.compile("\\d[\\w.+-]{0,63}");
+    private static final Pattern VERSION = Pattern.compile("etcd|pre-1\\.0|\\d[\\w.+-]{0,63}");
 
-    private static final int NOT_FOUND = 404;
     private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
 
     private final Meters meters;
@@ -51,13 +43,12 @@ public final class Releases {
     }
 
     /** Takes a member's answer to the question of {@link ProtocolVersions}. */
-    void answered(long id, PeerResponse response) {
-        String announced = response.headers().get(HEADER);
-        if (announced != null && !VERSION.matcher(announced).matches()) {
+    void answered(long id, PeerSoftware software) {
+        String release = software.release();
+        if (!VERSION.matcher(release).matches()) {
             byMember.remove(id);
             return;
         }
-        String release = Objects.requireNonNullElse(announced, response.status() == NOT_FOUND ? ETCD : UNANNOUNCED);
         if (release.equals(byMember.put(id, release))) {
             return;
         }
@@ -69,7 +60,7 @@ public final class Releases {
                 MemberIds.hex(id),
                 "release",
                 release);
-        if (!release.equals(OWN) && !release.equals(ETCD)) {
+        if (!release.equals(OWN) && !software.isEtcd()) {
             LOG.atInfo()
                     .addKeyValue("remote-member-id", MemberIds.hex(id))
                     .addKeyValue("remote-release", release)

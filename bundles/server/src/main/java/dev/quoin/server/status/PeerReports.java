@@ -6,7 +6,7 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.MemberInquiry.Question;
-import dev.quoin.server.membership.Releases;
+import dev.quoin.server.membership.PeerSoftware;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,22 +43,16 @@ final class PeerReports {
         });
     }
 
-    /** Every release of Quoin refuses {@code /quoin/hash} without an index with status 400, and etcd answers 404. */
     private static CompletableFuture<Optional<Report>> identify(MemberInquiry inquiry, ClusterMember member) {
-        MemberInquiry.Reading<PeerResponse> any = (url, response, failure) -> Optional.ofNullable(response);
-        return inquiry.ask(member, Question.of("/quoin/hash"), any).thenCompose(answer -> {
-            if (answer.filter(response -> response.status() == 404).isPresent()) {
-                return inquiry.ask(member, Question.of("/version"), MemberInquiry.Reading.ofGood(PeerReports::etcd));
-            }
-            return CompletableFuture.completedFuture(
-                    answer.filter(response -> response.status() == 400).map(PeerReports::earlierRelease));
-        });
+        return PeerSoftware.ask(inquiry, member)
+                .thenCompose(software -> software.filter(PeerSoftware::isEtcd).isPresent()
+                        ? inquiry.ask(member, Question.of("/version"), MemberInquiry.Reading.ofGood(PeerReports::etcd))
+                        : CompletableFuture.completedFuture(software.map(PeerReports::earlierRelease)));
     }
 
-    private static Report earlierRelease(PeerResponse response) {
-        String release = "Quoin " + response.headers().getOrDefault(Releases.HEADER, "pre-1.0");
+    private static Report earlierRelease(PeerSoftware software) {
         return new Report(
-                Map.of(Report.MEMBER, Map.of("release", release)),
+                Map.of(Report.MEMBER, Map.of("release", "Quoin " + software.release())),
                 List.of(),
                 List.of("its release does not report what it runs; use quoin status and quoin bundles on its machine"));
     }

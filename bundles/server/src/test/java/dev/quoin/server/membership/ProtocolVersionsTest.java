@@ -29,15 +29,15 @@ class ProtocolVersionsTest {
     void followsAMemberThroughItsUpgradeAndBack() {
         assertThat(afterAnswer(400, Map.of())).isTrue();
         assertThat(afterAnswer(503, Map.of())).isTrue();
-        assertThat(afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2"))).isFalse();
+        assertThat(afterAnswer(400, Map.of("x-quoin-protocol", "2"))).isFalse();
         peers.active(2, 7);
         assertThat(afterAnswer(400, Map.of())).isTrue();
     }
 
     @Test
     void readsTheAnnouncedVersionAndIgnoresOneThatIsNoNumber() {
-        assertThat(afterAnswer(400, Map.of(ProtocolVersions.HEADER, "x"))).isFalse();
-        assertThat(afterAnswer(400, Map.of(ProtocolVersions.HEADER, "3"))).isFalse();
+        assertThat(afterAnswer(400, Map.of("x-quoin-protocol", "x"))).isFalse();
+        assertThat(afterAnswer(400, Map.of("x-quoin-protocol", "3"))).isFalse();
         assertThat(protocols.anyAt(3)).isTrue();
     }
 
@@ -69,17 +69,17 @@ class ProtocolVersionsTest {
         afterAnswer(404, Map.of());
         assertThat(shown("etcd")).isEqualTo(1);
         peers.active(2, 7);
-        afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2"));
+        afterAnswer(400, Map.of("x-quoin-protocol", "2"));
         assertThat(shown("etcd")).isZero();
         assertThat(shown("pre-1.0")).isEqualTo(1);
         peers.active(2, 8);
         afterAnswer(503, Map.of());
         assertThat(shown("pre-1.0")).isEqualTo(1);
-        afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2", Releases.HEADER, "1.2.3"));
+        afterAnswer(400, Map.of("x-quoin-protocol", "2", "x-quoin-release", "1.2.3"));
         assertThat(shown("pre-1.0")).isZero();
         assertThat(shown("1.2.3")).isEqualTo(1);
         peers.active(2, 9);
-        afterAnswer(400, Map.of(ProtocolVersions.HEADER, "2", Releases.HEADER, "1\"}"));
+        afterAnswer(400, Map.of("x-quoin-protocol", "2", "x-quoin-release", "1\"}"));
         assertThat(shown("1.2.3")).isZero();
         assertThat(shown("1\"}")).isNaN();
     }
@@ -112,6 +112,6 @@ class ProtocolVersionsTest {
         peers.answers(URL, request -> new PeerResponse(status, headers, new byte[0]));
         seconds++;
         protocols.poll();
-        return protocols.anyAt(ProtocolVersions.FIRST);
+        return protocols.anyAt(PeerSoftware.FIRST_PROTOCOL);
     }
 }

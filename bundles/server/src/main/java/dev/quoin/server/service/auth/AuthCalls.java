@@ -31,6 +31,7 @@ import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.access.policy.Requirement;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.AllowedEntries;
+import dev.quoin.server.membership.PeerSoftware;
 import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.proposal.Guard;
 import dev.quoin.server.proposal.Proposals;
@@ -199,10 +200,10 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
 
     /**
      * From 3.5 on, etcd accepts only a simple token that names the entry before its login, and a member that speaks
-     * {@link ProtocolVersions#FIRST} only one that names the login's own. This release accepts both.
+     * {@link PeerSoftware#FIRST_PROTOCOL} only one that names the login's own. This release accepts both.
      */
     private String forAllMembers(Login login, String token) {
-        if (authorizer.rules() == CompatibilityLevel.V3_4 || !protocols.anyAt(ProtocolVersions.FIRST)) {
+        if (authorizer.rules() == CompatibilityLevel.V3_4 || !protocols.anyAt(PeerSoftware.FIRST_PROTOCOL)) {
             return token;
         }
         String earlier = login.tokenPrefix() + "." + (authorizer.store().issuedAt(token) + 1);
