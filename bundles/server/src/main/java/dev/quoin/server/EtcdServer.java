@@ -6,6 +6,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
@@ -36,7 +37,6 @@ import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.TickAdvance;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
-import dev.quoin.server.service.cluster.Departures;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -107,13 +107,7 @@ final class EtcdServer implements AutoCloseable {
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         MemberContext context = state.context(options, level, dependencies, headers, quota, loop(), peers);
-        services = new Services(
-                context,
-                state,
-                txns,
-                slow,
-                peers.traffic(),
-                new Departures.Ends(this::removedFromCluster, observer::reopen, observer::fatal));
+        services = new Services(context, state, txns, slow, peers.traffic(), new MembershipListener());
 
         RequestPipeline pipeline = services.pipeline();
         Integrity.State checked = new Integrity.State(
@@ -334,11 +328,8 @@ final class EtcdServer implements AutoCloseable {
         services.fence();
     }
 
-    /** A single voter gives way to a cluster that has a quorum and counts it as a member. Among several voters, it is unknown who is right. */
     private void heardOtherLeader(String what) {
-        if (loop().leading() && state.membership().voters().size() == 1) {
-            services.cluster().departures().obsolete(what);
-        }
+        services.automatic().heardOtherLeader(what);
     }
 
     private void removedFromCluster() {
@@ -382,5 +373,22 @@ final class EtcdServer implements AutoCloseable {
                 services.pipeline().proposals(),
                 events,
                 slow);
+    }
+
+    private final class MembershipListener implements AutomaticMembership.Listener {
+        @Override
+        public void removed() {
+            removedFromCluster();
+        }
+
+        @Override
+        public void reopen() {
+            observer.reopen();
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            observer.fatal(cause);
+        }
     }
 }

@@ -158,9 +158,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 .timer()
                 .after(
                         REMOVED_STOPS_AFTER_MILLIS,
-                        () -> services.cluster()
-                                .departures()
-                                .afterRemoval(() -> observer.fatal(new RemovedException(REMOVED))));
+                        () -> services.automatic().afterRemoval(() -> observer.fatal(new RemovedException(REMOVED))));
     }
 
     @Override

@@ -5,9 +5,9 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.http.Health;
-import dev.quoin.server.service.cluster.OwnMembership;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,9 +53,9 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public Optional<String> membershipProblem() {
-        return Optional.of(member.services().cluster().ownMembership())
-                .filter(OwnMembership::isActive)
-                .map(OwnMembership::problem);
+        return Optional.of(member.services().automatic())
+                .filter(AutomaticMembership::isActive)
+                .map(AutomaticMembership::problem);
     }
 
     @Override

@@ -3,13 +3,13 @@ package dev.quoin.server;
 import static java.util.Objects.requireNonNull;
 
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.bootstrap.ClusterSearch;
+import dev.quoin.server.admission.ClusterSearch;
+import dev.quoin.server.admission.PeerState;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.RequestSource;
 import dev.quoin.server.http.Versions;
 import dev.quoin.server.membership.EtcdRelease;
-import dev.quoin.server.membership.PeerState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

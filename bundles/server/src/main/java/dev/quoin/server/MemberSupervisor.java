@@ -3,11 +3,11 @@ package dev.quoin.server;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.server.admission.ClusterSearch;
+import dev.quoin.server.admission.ObsoleteData;
 import dev.quoin.server.bootstrap.BootException;
-import dev.quoin.server.bootstrap.Bootstrap;
-import dev.quoin.server.bootstrap.ClusterSearch;
 import dev.quoin.server.bootstrap.KeptIndex;
-import dev.quoin.server.bootstrap.ObsoleteData;
+import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.ProbeHandler;
@@ -269,20 +269,20 @@ final class MemberSupervisor {
         }
 
         /** Returns the place of a member with {@code --members} and without data, for as long as it takes to find; else null. */
-        private ClusterSearch.@Nullable Found search() throws IOException, BootException {
-            Bootstrap bootstrap = ServerLifecycle.bootstrap(startOptions, dependencies, () -> !is(State.STARTING));
-            ClusterSearch search = bootstrap.prepare().orElse(null);
+        private @Nullable ListedPlace search() throws IOException, BootException {
+            ClusterSearch search =
+                    ServerLifecycle.prepare(startOptions, dependencies).orElse(null);
             status.searches(search);
             if (search == null) {
                 return null;
             }
             status.identified(status.release(), "");
             step(ProbeHandler.SEARCHING + ": " + search.waitingFor());
-            return bootstrap.await(search, reason -> step(ProbeHandler.SEARCHING + ": " + reason));
+            return search.await(() -> !is(State.STARTING), reason -> step(ProbeHandler.SEARCHING + ": " + reason));
         }
 
         EtcdServer open() throws IOException, BootException {
-            ClusterSearch.Found found = search();
+            ListedPlace found = search();
             if (dependencies.logs().exists(startOptions.directory().wal())) {
                 step("reading the data directory");
             } else {

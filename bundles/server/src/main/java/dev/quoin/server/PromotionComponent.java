@@ -2,9 +2,9 @@ package dev.quoin.server;
 
 import dev.quoin.api.join.Joining;
 import dev.quoin.api.server.Ready;
+import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.concurrent.Repeater;
 import dev.quoin.server.concurrent.ThreadExecutors;
-import dev.quoin.server.membership.SelfPromotion;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -34,7 +34,8 @@ public final class PromotionComponent {
 
         this.voting = voting;
 
-        steps = new Repeater(new ThreadExecutors(), "quoin-promotion", SelfPromotion.STEP_MILLIS, this::step);
+        steps = new Repeater(
+                new ThreadExecutors(), "quoin-promotion", AutomaticMembership.PROMOTION_MILLIS, this::step);
     }
 
     /** It is optional, because a mandatory reference of this bundle counts as something that the member lacks. */
@@ -52,7 +53,7 @@ public final class PromotionComponent {
         if (server == null || !server.ready()) {
             return false;
         }
-        if (!server.services().cluster().ownMembership().hasJoined()) {
+        if (!server.services().automatic().hasJoined()) {
             return true;
         }
         if (voting != null) {

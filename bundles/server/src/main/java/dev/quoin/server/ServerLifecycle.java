@@ -2,17 +2,19 @@ package dev.quoin.server;
 
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
+import dev.quoin.server.admission.AutomaticMembership;
+import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
-import dev.quoin.server.bootstrap.ClusterSearch;
-import dev.quoin.server.bootstrap.ObsoleteData;
+import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -27,19 +29,18 @@ final class ServerLifecycle {
 
     private ServerLifecycle() {}
 
-    /** Returns the bootstrap whose {@link Bootstrap#prepare} precedes {@link #open}. */
-    static Bootstrap bootstrap(MemberOptions options, MemberDependencies dependencies, BooleanSupplier closing) {
-        return new Bootstrap(
-                options,
-                dependencies,
-                new Checkpoints(options.directory(), dependencies.disk(), dependencies.images()),
-                closing);
+    /** Does what precedes {@link #open}, and returns the search whose result that needs, if any. */
+    static Optional<ClusterSearch> prepare(MemberOptions options, MemberDependencies dependencies)
+            throws IOException, BootException {
+        Checkpoints checkpoints = new Checkpoints(options.directory(), dependencies.disk(), dependencies.images());
+        return AutomaticMembership.prepare(
+                new Bootstrap(options, dependencies, checkpoints, () -> false), options, dependencies);
     }
 
     /**
      * Opens the directory, rebuilding what is damaged. Blocks as long as that takes; needs no framework.
      *
-     * @param found the result of the search, if {@link Bootstrap#prepare} has returned one
+     * @param found the result of the search, if {@link #prepare} has returned one
      * @param closing whether the result is no longer wanted
      */
     static EtcdServer open(
@@ -47,7 +48,7 @@ final class ServerLifecycle {
             MemberDependencies dependencies,
             MemberEvents.Observer observer,
             BooleanSupplier closing,
-            ClusterSearch.@Nullable Found found)
+            @Nullable ListedPlace found)
             throws IOException, BootException {
         Checkpoints checkpoints = new Checkpoints(options.directory(), dependencies.disk(), dependencies.images());
         Bootstrap bootstrap = new Bootstrap(options, dependencies, checkpoints, closing);
@@ -73,7 +74,7 @@ final class ServerLifecycle {
             EtcdRelease release = booted.release(options);
             StateChecks checks = new StateChecks(options, release, dependencies);
             checks.checkDirectory(booted);
-            new ObsoleteData(options, dependencies).refuseDuplicate(booted);
+            AutomaticMembership.refuseDuplicate(booted, options, dependencies);
             observer.identified(
                     release,
                     booted.clusterVersion()

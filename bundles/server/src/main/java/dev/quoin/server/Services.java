@@ -4,21 +4,19 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.server.access.policy.Authorizer;
+import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
 import dev.quoin.server.membership.MemberInquiry;
-import dev.quoin.server.membership.PeerState;
-import dev.quoin.server.membership.PeerSurvey;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
 import dev.quoin.server.service.auth.AuthModule;
 import dev.quoin.server.service.cluster.ClusterModule;
-import dev.quoin.server.service.cluster.Departures;
 import dev.quoin.server.service.cluster.PeerAuthorization;
 import dev.quoin.server.service.kv.KvModule;
 import dev.quoin.server.service.lease.LeaseModule;
@@ -39,6 +37,7 @@ final class Services {
     private final MemberContext member;
     private final RequestPipeline pipeline;
     private final ClusterModule cluster;
+    private final AutomaticMembership automatic;
     private final AuthModule auth;
     private final KvModule kv;
     private final LeaseModule leases;
@@ -54,14 +53,15 @@ final class Services {
             TxnApplier txns,
             SlowRequests slow,
             AppendTraffic traffic,
-            Departures.Ends ends)
+            AutomaticMembership.Listener listener)
             throws IOException {
         this.member = member;
         Authorizer authorizer = state.authorizer();
         Predicate<Version> allowed = version -> state.checks().allowsClusterVersion(version, state.tree());
 
         pipeline = new RequestPipeline(member, authorizer);
-        cluster = new ClusterModule(member, pipeline, allowed, ends);
+        cluster = new ClusterModule(member, pipeline, allowed);
+        automatic = new AutomaticMembership(member, pipeline, cluster.promotions(), listener);
         auth = new AuthModule(member, pipeline, authorizer, cluster.protocols());
         kv = new KvModule(member, pipeline, txns, slow);
         leases = new LeaseModule(member, pipeline, cluster.protocols());
@@ -97,7 +97,8 @@ final class Services {
         leases.start();
         v2.start();
         auth.start();
-        cluster.start(ready);
+        automatic.start(ready);
+        cluster.start();
 
         maintenance.start(ready);
         kv.scheduleCompaction(member.options().compaction());
@@ -105,12 +106,10 @@ final class Services {
 
     /** Answers another member's HTTP request. Runs on an event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
-        if (request.path().equals(PeerState.PATH)) {
-            cluster.ownState().handle(request, responder);
-        } else if (request.path().equals(PeerSurvey.JOIN_PATH)) {
-            cluster.admissions().handle(request, responder, auth.service());
-        } else if (request.path().startsWith(QuoinHandlers.PATH)
-                && !request.path().equals(RenewalBatches.PATH)) {
+        if (automatic.answer(request, responder, auth.service())) {
+            return;
+        }
+        if (request.path().startsWith(QuoinHandlers.PATH) && !request.path().equals(RenewalBatches.PATH)) {
             quoinHandlers.handle(request, responder);
         } else {
             PeerAuthorization.check(auth.service(), request, responder, () -> peerHandlers.handle(request, responder));
@@ -150,6 +149,7 @@ final class Services {
         pipeline.proposals().stopped();
         member.applied().close();
         auth.close();
+        automatic.stop();
         cluster.close();
         pipeline.workers().close();
     }
@@ -174,6 +174,10 @@ final class Services {
 
     ClusterModule cluster() {
         return cluster;
+    }
+
+    AutomaticMembership automatic() {
+        return automatic;
     }
 
     AuthModule auth() {

@@ -28,9 +28,10 @@ import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.bootstrap.BootException;
-import dev.quoin.server.bootstrap.ClusterSearch;
 import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberDependencies;
@@ -91,7 +92,7 @@ public final class OpenedMember {
     public static OpenedMember open(
             Map<String, Object> settings,
             Context context,
-            ClusterSearch.Found found,
+            ListedPlace found,
             Runnable reopen,
             Consumer<Throwable> fatal)
             throws IOException, BootException {
@@ -118,8 +119,7 @@ public final class OpenedMember {
     public static Optional<ClusterSearch> prepare(Map<String, Object> settings, Context context)
             throws IOException, BootException {
         MemberOptions options = Flags.options(settings);
-        return ServerLifecycle.bootstrap(options, dependencies(options, context), () -> false)
-                .prepare();
+        return ServerLifecycle.prepare(options, dependencies(options, context));
     }
 
     private static MemberDependencies dependencies(MemberOptions options, Context context) {
@@ -148,7 +148,7 @@ public final class OpenedMember {
 
     /** Returns why the readiness check {@code membership} fails, or the empty string. */
     public String membershipProblem() {
-        return member.services().cluster().ownMembership().problem();
+        return member.services().automatic().problem();
     }
 
     public String growthWarning() {

@@ -12,8 +12,9 @@ import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.Toll;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.server.OpenedMember;
+import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.bootstrap.BootException;
-import dev.quoin.server.bootstrap.ClusterSearch;
+import dev.quoin.server.bootstrap.ListedPlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -200,7 +201,7 @@ final class Machine {
         world.scheduler().at(world.scheduler().now() + TimeUnit.MILLISECONDS.toNanos(millis), born, task);
     }
 
-    private void open(MemberProcess born, OpenedMember.Context context, ClusterSearch.@Nullable Found found) {
+    private void open(MemberProcess born, OpenedMember.Context context, @Nullable ListedPlace found) {
         search = null;
         try {
             OpenedMember opened = OpenedMember.open(flags(), context, found, born::die, cause -> gaveUp(born, cause));

@@ -8,7 +8,7 @@ import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.server.OpenedMember;
-import dev.quoin.server.membership.PeerState;
+import dev.quoin.server.admission.PeerState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -4,6 +4,12 @@ import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.join.JoinSettings;
 import dev.quoin.api.join.Joining;
 import dev.quoin.client.Keys;
+import dev.quoin.gocompat.admission.AdmissionPlanner;
+import dev.quoin.gocompat.admission.AdmissionPlanner.RemoveLearner;
+import dev.quoin.gocompat.admission.AdmissionPlanner.Replace;
+import dev.quoin.gocompat.admission.AdmissionPlanner.Step;
+import dev.quoin.gocompat.admission.AdmissionPlanner.Wait;
+import dev.quoin.gocompat.admission.Silences;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
@@ -16,27 +22,19 @@ import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Adds a member without data as a learner. Each round reads the current members and makes the next change, so a crash or a lost response
- * needs no record. Neither change can cost the quorum: a learner does not count, and only a member that is down is removed.
- */
+/** Adds a member without data as a learner, by carrying out the steps of the {@link AdmissionPlanner} through etcd's client API. */
 public final class Addition {
-    /** A predecessor counts as down once it has been silent for this long. */
-    static final long DOWN_SECONDS = 5;
-
-    /** Another learner of {@code --join} counts as abandoned after this silence, which outlasts a restart. */
-    static final long ABANDONED_SECONDS = 30;
 
     /** The check of the peers also fails while they have not applied the latest change. */
     private static final long CHECK_SECONDS_MAX = 30;
@@ -49,8 +47,10 @@ public final class Addition {
     private final boolean replaces;
     private final Newcomer self;
 
-    /** When each predecessor or learner was first found silent, by its ID. */
-    private final Map<Long, Long> silentSince = new HashMap<>();
+    private final AdmissionPlanner planner;
+
+    /** One round may take several time-outs for each endpoint. */
+    private final Silences silences = new Silences(Duration.ofMinutes(10));
 
     private OptionalLong firstFailedCheck = OptionalLong.empty();
     private boolean askedToAdd;
@@ -61,13 +61,21 @@ public final class Addition {
     private String logged = "";
     private long loggedAt;
 
-    private record View(String endpoint, long leader, List<Member> members) {}
+    private record View(String endpoint, long leader, List<Member> members) {
+        Member member(AdmissionPlanner.Member planned) {
+            return members.stream()
+                    .filter(member -> member.getID() == planned.id())
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
 
     public Addition(ClusterCalls calls, JoinSettings settings, String name, List<String> peerUrls) {
         this.calls = calls;
         endpoints = new ArrayList<>(settings.endpoints());
         replaces = Boolean.parseBoolean(settings.get("join-replace"));
         self = new Newcomer(name, peerUrls);
+        planner = new AdmissionPlanner(name, self.peerUrls(), replaces);
     }
 
     /** Returns the members in the form of {@code --initial-cluster}, once they have passed the check. */
@@ -139,17 +147,43 @@ public final class Addition {
     /** Makes the next change, and returns true if none is left. */
     private boolean advance(View view, Joining.PeerCheck peers) throws DiscoveryException, InterruptedException {
         Optional<Member> own = view.members().stream().filter(self::isAwaitedAs).findFirst();
-        Optional<Member> predecessor = self.predecessor(view.members());
-        if (predecessor.isPresent()) {
-            replace(view, predecessor.get(), peers);
+        self.checkAgainst(view.members());
+        boolean hasRoom = own.isPresent() || !view.members().equals(full);
+        List<AdmissionPlanner.Member> others = new ArrayList<>();
+        for (Member other : view.members()) {
+            if (!self.isAwaitedAs(other)) {
+                boolean joinedByItself = !hasRoom
+                        && other.getIsLearner()
+                        && new JoinLease(calls, view.endpoint(), other.getPeerURLsList()).exists();
+                others.add(new AdmissionPlanner.Member(
+                        other.getID(), other.getName(), other.getPeerURLsList(), other.getIsLearner(), joinedByItself));
+            }
+        }
+        Step step = planner.plan(others, hasRoom);
+        if (step instanceof Replace replace) {
+            replace(view, view.member(replace.member()), replace.silence(), peers);
+        } else if (step instanceof RemoveLearner removal) {
+            Member learner = view.member(removal.member());
+            awaitLearners(view);
+            if (answers(learner)) {
+                silences.answered(learner.getID());
+            } else if (isSilentFor(removal.silence(), learner)) {
+                remove(view, learner);
+            }
+        } else if (step instanceof Wait) {
+            awaitLearners(view);
         } else if (own.isPresent()) {
             return passes(view, own.get(), peers);
-        } else if (view.members().equals(full)) {
-            awaitLearners(view);
         } else {
             add(view);
         }
         return false;
+    }
+
+    private boolean isSilentFor(Duration silence, Member member) {
+        return silences.silent(member.getID(), TimeUnit.SECONDS.toNanos(calls.seconds()))
+                        .compareTo(silence)
+                >= 0;
     }
 
     private void add(View view) throws InterruptedException {
@@ -175,35 +209,25 @@ public final class Addition {
         }
     }
 
-    /** A learner that an operator has added is never removed. */
-    private void awaitLearners(View view) throws InterruptedException {
-        List<Member> learners =
-                view.members().stream().filter(Member::getIsLearner).toList();
+    private void awaitLearners(View view) {
         waitFor("too many learner members in cluster; "
-                + learners.stream().map(Newcomer::describe).collect(Collectors.joining(" or "))
+                + view.members().stream()
+                        .filter(Member::getIsLearner)
+                        .map(Newcomer::describe)
+                        .collect(Collectors.joining(" or "))
                 + " must first be promoted or removed");
-        for (Member learner : learners) {
-            long since = silentSince.computeIfAbsent(learner.getID(), id -> calls.seconds());
-            if (!new JoinLease(calls, view.endpoint(), learner.getPeerURLsList()).exists() || answers(learner)) {
-                silentSince.remove(learner.getID());
-            } else if (calls.seconds() - since >= ABANDONED_SECONDS) {
-                remove(view, learner);
-                return;
-            }
-        }
     }
 
-    private void replace(View view, Member old, Joining.PeerCheck peers)
+    private void replace(View view, Member old, Duration silence, Joining.PeerCheck peers)
             throws DiscoveryException, InterruptedException {
         if (!replaces) {
             throw failure(Newcomer.describe(old) + " has this member's name, but the data directory is empty."
                     + " Check --data-dir and --name; if that member's data is lost, set --join-replace");
         }
-        long since = silentSince.computeIfAbsent(old.getID(), id -> calls.seconds());
         if (view.leader() == old.getID() || answers(old)) {
-            silentSince.clear();
+            silences.answered(old.getID());
             waitFor(Newcomer.describe(old) + " is running, and is replaced only when it is down");
-        } else if (calls.seconds() - since >= DOWN_SECONDS && passes(view, old, peers)) {
+        } else if (isSilentFor(silence, old) && passes(view, old, peers)) {
             firstFailedCheck = OptionalLong.empty();
             remove(view, old);
         }

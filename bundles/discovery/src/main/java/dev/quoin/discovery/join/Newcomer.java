@@ -5,7 +5,6 @@ import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.rpc.etcdserverpb.Member;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,8 +22,8 @@ record Newcomer(String name, List<String> peerUrls) {
                 && Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(peerUrls));
     }
 
-    /** Returns the member that has the newcomer's name. It throws for the conflicts that a replacement would not resolve. */
-    Optional<Member> predecessor(List<Member> members) throws DiscoveryException {
+    /** Throws for the conflicts that no membership change would resolve. */
+    void checkAgainst(List<Member> members) throws DiscoveryException {
         List<Member> others =
                 members.stream().filter(member -> !isAwaitedAs(member)).toList();
         for (Member other : others) {
@@ -40,12 +39,9 @@ record Newcomer(String name, List<String> peerUrls) {
             throw Addition.failure("the other members cannot reach " + String.join(",", peerUrls)
                     + "; set --initial-advertise-peer-urls and --listen-peer-urls to this machine's address");
         }
-        List<Member> named =
-                others.stream().filter(other -> other.getName().equals(name)).toList();
-        if (named.size() > 1) {
+        if (others.stream().filter(other -> other.getName().equals(name)).count() > 1) {
             throw Addition.failure("it has several members named " + name + "; choose another name");
         }
-        return named.stream().findFirst();
     }
 
     /** Formats {@code --initial-cluster}. The others go by their IDs, because their names may be empty or equal. */

@@ -101,7 +101,7 @@ public record Booted(
     }
 
     /** Returns this member's peer URLs at the end of the log, or none if the log has not added it yet. */
-    List<String> recordedUrls(Rafts rafts) throws IOException {
+    public List<String> recordedUrls(Rafts rafts) throws IOException {
         ClusterMember stored = new Membership(() -> tree).member(memberId);
         List<String> urls = stored == null ? List.of() : stored.peerUrls();
         for (Entry entry : entries) {

@@ -1,7 +1,5 @@
 package dev.quoin.server.bootstrap;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.BootstrapPeer;
@@ -26,9 +24,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,25 +76,14 @@ public final class Bootstrap {
         this.storedLog = new StoredLog(options, dependencies, source, stateFile, repair);
     }
 
-    /** Sets obsolete data aside. For a member with {@code --members} and without data, returns the search that {@link #boot} needs. */
-    public Optional<ClusterSearch> prepare() throws IOException, BootException {
-        checkUsable();
-        new ObsoleteData(options, dependencies).setAside();
-        if (!options.isListed() || dependencies.logs().exists(directory.wal())) {
-            return Optional.empty();
-        }
+    /** Creates the directories of a member that has no log, or throws if they hold the rest of one. */
+    public void prepareEmpty() throws IOException, BootException {
         checkEmpty();
         createDirectories();
-        return Optional.of(new ClusterSearch(options, dependencies));
     }
 
-    /** Runs a search to its end, and reports what it waits for after each round. */
-    public ClusterSearch.Found await(ClusterSearch search, Consumer<String> progress)
-            throws IOException, BootException {
-        return source.search(search, progress);
-    }
-
-    private void checkUsable() throws IOException {
+    /** Throws if another process has the directory, or if a newer release has written it. */
+    public void checkUsable() throws IOException {
         dependencies.logs().checkUnused(directory.wal());
         // Refuses the directory of a newer release before anything is changed.
         stateFile.read();
@@ -107,13 +92,13 @@ public final class Bootstrap {
     /**
      * Opens the directory. Takes as long as opening the store and reading the log takes.
      *
-     * @param found the result of the search, if {@link #prepare} has returned one
+     * @param found the place of a member with {@code --members} and without data
      */
-    public Booted boot(ClusterSearch.@Nullable Found found) throws IOException, BootException {
+    public Booted boot(@Nullable ListedPlace found) throws IOException, BootException {
         checkUsable();
         if (!dependencies.logs().exists(directory.wal())) {
             checkEmpty();
-            return options.isListed() ? takePlace(requireNonNull(found)) : found();
+            return found == null ? found() : takePlace(found);
         }
         files.deleteNewId();
         source.warnIfIgnored();
@@ -165,7 +150,7 @@ public final class Bootstrap {
         }
     }
 
-    private Booted takePlace(ClusterSearch.Found found) throws IOException {
+    private Booted takePlace(ListedPlace found) throws IOException {
         RemoteCluster cluster = found.cluster();
         List<ClusterMember> founders = found.founds() ? cluster.members() : List.of();
         files.setFounders(founders);

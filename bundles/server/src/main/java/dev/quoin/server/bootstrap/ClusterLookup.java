@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks a running cluster about itself before this member is part of it. Blocks; the member's own thread. */
-final class ClusterLookup {
+public final class ClusterLookup {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLookup.class);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
@@ -36,7 +36,7 @@ final class ClusterLookup {
     }
 
     /** @param why what needs the transport, for the error if it is not installed */
-    static PeerTransports transports(MemberDependencies dependencies, String why) throws BootException {
+    public static PeerTransports transports(MemberDependencies dependencies, String why) throws BootException {
         PeerTransports peers = dependencies.peers();
         if (peers == null) {
             throw new BootException(why + ", which needs the peer transport; install the bundle dev.quoin.peer");
@@ -218,7 +218,7 @@ final class ClusterLookup {
     }
 
     /** The highest cluster version that this member can serve: that of the requested release, or else of the newest. */
-    static Version highest(Optional<EtcdRelease> requested) {
+    public static Version highest(Optional<EtcdRelease> requested) {
         EtcdRelease[] releases = EtcdRelease.values();
         return requested.orElse(releases[releases.length - 1]).version().cluster();
     }

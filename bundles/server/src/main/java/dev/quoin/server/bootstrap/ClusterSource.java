@@ -2,32 +2,25 @@ package dev.quoin.server.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quoin.api.discovery.Discovery;
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.discovery.DiscoverySettings;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.MemberIds;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, a discovery service, {@code --join} or {@code --members}. */
+/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, a discovery service or {@code --join}. */
 final class ClusterSource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSource.class);
-    private static final long POLL_MILLIS = 100;
     /** The discovery bundle may start after this one. */
     private static final long SERVICE_WAIT_MILLIS = 30_000;
 
@@ -37,12 +30,12 @@ final class ClusterSource {
     private final MemberOptions options;
     private final DiscoverySource source;
     private final DiscoverySettings settings;
-    private final BooleanSupplier closing;
+    private final StartWaits waits;
 
     ClusterSource(MemberOptions options, DiscoverySource source, BooleanSupplier closing) {
         this.options = options;
         this.source = source;
-        this.closing = closing;
+        waits = new StartWaits(source, closing);
         settings = source.settings();
     }
 
@@ -51,7 +44,7 @@ final class ClusterSource {
         String token = settings.clusterToken(options.initialClusterToken());
         long id = MemberIds.initial(options.advertisePeerUrls(), token);
         String members = register && settings.usesService()
-                ? await(service().join(settings, id, options.name(), options.advertisePeerUrls()))
+                ? waits.await(service().join(settings, id, options.name(), options.advertisePeerUrls()))
                 : members();
         awaitOwnNames(members);
         return InitialCluster.of(options.name(), members, options.advertisePeerUrls(), token);
@@ -72,9 +65,9 @@ final class ClusterSource {
 
     /** Adds this member to the cluster of {@code --join}, and returns that cluster as its peer URLs describe it. */
     RemoteCluster addSelf(ClusterLookup lookup) throws BootException {
-        awaitPorts();
+        waits.awaitPorts();
         AtomicReference<RemoteCluster> found = new AtomicReference<>();
-        var unused = await(service(source::joining, "--join")
+        var unused = waits.await(service(source::joining, "--join")
                 .add(source.joinSettings(), options.name(), options.advertisePeerUrls(), members -> {
                     try {
                         found.set(lookup.join(
@@ -85,31 +78,6 @@ final class ClusterSource {
                     }
                 }));
         return requireNonNull(found.get());
-    }
-
-    ClusterSearch.Found search(ClusterSearch search, Consumer<String> progress) throws IOException, BootException {
-        awaitPorts();
-        while (true) {
-            Optional<ClusterSearch.Found> found = search.decide(await(search.ask()));
-            if (found.isPresent()) {
-                return found.get();
-            }
-            progress.accept(search.waitingFor());
-            pause(ClusterSearch.PAUSE_MILLIS);
-        }
-    }
-
-    /** A member whose port is taken must not add itself, nor replace the member that has the port. */
-    private void awaitPorts() throws BootException {
-        while (!source.portsAreOpen()) {
-            pause(POLL_MILLIS);
-        }
-    }
-
-    private void pause(long millis) throws BootException {
-        for (long waited = 0; waited < millis; waited += POLL_MILLIS) {
-            poll(new CompletableFuture<>());
-        }
     }
 
     /** Warns that the flags of a discovery service have no effect on a member with a log. */
@@ -135,13 +103,13 @@ final class ClusterSource {
                     .addKeyValue("url", url.get())
                     .addKeyValue("retry-interval", "1s")
                     .log("failed to resolve URL Host");
-            pause(RESOLVE_RETRY_MILLIS);
+            waits.pause(RESOLVE_RETRY_MILLIS);
         }
     }
 
     private String members() throws BootException {
         return settings.usesService() || settings.usesDns()
-                ? await(service().members(settings, options.name(), options.advertisePeerUrls()))
+                ? waits.await(service().members(settings, options.name(), options.advertisePeerUrls()))
                 : options.initialCluster();
     }
 
@@ -150,43 +118,13 @@ final class ClusterSource {
     }
 
     private <T> T service(Supplier<@Nullable T> bound, String use) throws BootException {
-        for (long waited = 0; waited < SERVICE_WAIT_MILLIS; waited += POLL_MILLIS) {
+        for (long waited = 0; waited < SERVICE_WAIT_MILLIS; waited += StartWaits.POLL_MILLIS) {
             T service = bound.get();
             if (service != null) {
                 return service;
             }
-            poll(new CompletableFuture<>());
+            waits.pause(StartWaits.POLL_MILLIS);
         }
         throw new BootException(use + " is configured but not installed; install the feature \"discovery\"");
-    }
-
-    private <T> T await(CompletableFuture<T> members) throws BootException {
-        try {
-            Optional<T> found = Optional.empty();
-            while (found.isEmpty()) {
-                found = poll(members);
-            }
-            return found.get();
-        } finally {
-            members.cancel(true);
-        }
-    }
-
-    /** The member's thread is never interrupted, so each short wait first checks {@code closing}. */
-    @CanIgnoreReturnValue
-    private <T> Optional<T> poll(CompletableFuture<T> members) throws BootException {
-        if (closing.getAsBoolean()) {
-            throw new BootException("the member was stopped while it looked for its cluster");
-        }
-        try {
-            return Optional.of(members.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
-        } catch (TimeoutException e) {
-            return Optional.empty();
-        } catch (ExecutionException e) {
-            throw new BootException(String.valueOf(requireNonNull(e.getCause()).getMessage()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BootException("discovery was interrupted", e);
-        }
     }
 }

@@ -74,9 +74,12 @@ public final class ConfChangeRules {
         if (!refusal.isEmpty() || !subject.learner()) {
             return refusal;
         }
-        long learners =
-                membership.members().stream().filter(ClusterMember::learner).count();
-        return learners + 1 > effectiveLearnersMax() ? TOO_MANY_LEARNERS : "";
+        return takesLearner() ? "" : TOO_MANY_LEARNERS;
+    }
+
+    /** Whether the cluster has room for another learner. */
+    public boolean takesLearner() {
+        return membership.members().stream().filter(ClusterMember::learner).count() < effectiveLearnersMax();
     }
 
     private int effectiveLearnersMax() {

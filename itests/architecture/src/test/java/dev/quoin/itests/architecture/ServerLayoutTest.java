@@ -26,6 +26,7 @@ final class ServerLayoutTest {
                     ".service.lease",
                     ".service.maintenance",
                     ".service.v2",
+                    ".admission",
                     ".service.cluster",
                     ".service",
                     ".http",

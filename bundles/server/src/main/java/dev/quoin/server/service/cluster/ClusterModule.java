@@ -2,7 +2,6 @@ package dev.quoin.server.service.cluster;
 
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Membership;
@@ -13,9 +12,7 @@ import dev.quoin.server.membership.Version;
 import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Builds the Cluster service, publishes this member's attributes, and monitors the versions of the members. */
@@ -33,15 +30,10 @@ public final class ClusterModule {
     private final Releases releases;
     private final MemberPublisher publisher;
     private final ClusterVersions versions;
-    private final OwnState ownState;
-    private final Admissions admissions;
-    private final Departures departures;
-    private final OwnMembership ownMembership;
+    private final Promotions promotions;
 
     /** Builds the service; {@code allowed} tells whether this member can run with a given cluster version. */
-    public ClusterModule(
-            MemberContext member, RequestPipeline pipeline, Predicate<Version> allowed, Departures.Ends ends)
-            throws IOException {
+    public ClusterModule(MemberContext member, RequestPipeline pipeline, Predicate<Version> allowed) {
         this.member = member;
         this.pipeline = pipeline;
         MemberOptions options = member.options();
@@ -51,8 +43,7 @@ public final class ClusterModule {
 
         Reconfiguration rules =
                 new Reconfiguration(options.cluster().strictReconfigCheck(), membership, pipeline.connections());
-        Promotions promotions =
-                new Promotions(member.loop(), membership, rules, proposals, pipeline.leader(), member.meters());
+        promotions = new Promotions(member.loop(), membership, rules, proposals, pipeline.leader(), member.meters());
         service = new ClusterService(
                 membership,
                 rules,
@@ -81,18 +72,10 @@ public final class ClusterModule {
         versions = new ClusterVersions(member.id(), membership, others, member.loop(), publisher, allowed);
         downgrades =
                 new Downgrades(membership.versions(), proposals, pipeline.reads(), pipeline.guard(), member::header);
-        MembershipFiles files =
-                new MembershipFiles(options.directory(), member.dependencies().disk());
-        ownState = new OwnState(member, files.founders(member.clusterId()));
-        admissions = new Admissions(member, pipeline, promotions, ownState);
-        departures = new Departures(member, pipeline, ownState, files, ends);
-        ownMembership = new OwnMembership(member, pipeline, ownState, departures);
     }
 
     /** Schedules the checks of the members' versions and of a downgrade, and the retry of a refused publication. */
-    public void start(BooleanSupplier ready) {
-        ownState.start(ready);
-        ownMembership.start();
+    public void start() {
         Timer timer = pipeline.timer();
         timer.every(RequestPipeline.POLL_MILLIS, protocols::pollConnected);
         timer.every(VERSION_MILLIS, () -> {
@@ -117,7 +100,6 @@ public final class ClusterModule {
 
     /** Forgets the releases of the other members, which the metrics show. */
     public void close() {
-        ownMembership.stop();
         releases.retain(id -> false);
     }
 
@@ -129,20 +111,8 @@ public final class ClusterModule {
         return peerHandler;
     }
 
-    public OwnState ownState() {
-        return ownState;
-    }
-
-    public Admissions admissions() {
-        return admissions;
-    }
-
-    public Departures departures() {
-        return departures;
-    }
-
-    public OwnMembership ownMembership() {
-        return ownMembership;
+    public Promotions promotions() {
+        return promotions;
     }
 
     public ProtocolVersions protocols() {

@@ -39,7 +39,7 @@ public final class PeerAuthorization {
     }
 
     /** Returns why a request lacks the permissions of root, or the empty string. */
-    static CompletableFuture<String> refusal(AuthRequests auth, HttpRequest request) {
+    public static CompletableFuture<String> refusal(AuthRequests auth, HttpRequest request) {
         CompletableFuture<String> refusal = new CompletableFuture<>();
         auth.requireRoot(new Caller(token(request), ""), request.path(), new Reply<>() {
             @Override

@@ -1,4 +1,4 @@
-package dev.quoin.server.membership;
+package dev.quoin.server.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,6 +6,7 @@ import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.server.membership.MemberIds;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -91,7 +92,7 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
                 url, response.status() == OK ? PeerState.parse(response.body()) : Optional.empty(), true, failure);
     }
 
-    private static String text(Throwable failure) {
+    static String text(Throwable failure) {
         Throwable cause = failure instanceof CompletionException
                 ? Objects.requireNonNullElse(failure.getCause(), failure)
                 : failure;

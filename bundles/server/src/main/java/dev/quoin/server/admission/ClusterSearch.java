@@ -1,13 +1,16 @@
-package dev.quoin.server.bootstrap;
+package dev.quoin.server.admission;
 
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.ClusterLookup;
+import dev.quoin.server.bootstrap.ListedPlace;
+import dev.quoin.server.bootstrap.RemoteCluster;
+import dev.quoin.server.bootstrap.StartWaits;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
-import dev.quoin.server.membership.PeerState;
-import dev.quoin.server.membership.PeerSurvey;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.WaitLog;
@@ -21,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,9 +56,6 @@ public final class ClusterSearch {
     private volatile String waitingFor = "asking the listed members";
     private CompletableFuture<String> admission = CompletableFuture.completedFuture("");
 
-    /** The place of a new member. If it {@code founds} the cluster, the cluster's members are the founders. */
-    public record Found(long memberId, RemoteCluster cluster, boolean founds) {}
-
     ClusterSearch(MemberOptions options, MemberDependencies dependencies) throws IOException, BootException {
         this.options = options;
         this.dependencies = dependencies;
@@ -72,7 +74,7 @@ public final class ClusterSearch {
     }
 
     /** Says what to do about a cluster that has no leader. */
-    public static String lostQuorumAdvice(MemberOptions options) {
+    static String lostQuorumAdvice(MemberOptions options) {
         return "If a majority of the members has lost its data, run 'touch "
                 + options.directory().forceRequest()
                 + "' on one member that has its data, with the path of that member's data directory; writes that it has not received are lost";
@@ -88,12 +90,26 @@ public final class ClusterSearch {
         return waitingFor;
     }
 
+    /** Runs the search to its end, and reports what it waits for after each round. */
+    public ListedPlace await(BooleanSupplier closing, Consumer<String> progress) throws IOException, BootException {
+        StartWaits waits = new StartWaits(dependencies.discovery(), closing);
+        waits.awaitPorts();
+        while (true) {
+            Optional<ListedPlace> found = decide(waits.await(ask()));
+            if (found.isPresent()) {
+                return found.get();
+            }
+            progress.accept(waitingFor);
+            waits.pause(PAUSE_MILLIS);
+        }
+    }
+
     public CompletableFuture<List<PeerSurvey.Answer>> ask() {
         return survey.ask(listed.values(), state.self().id());
     }
 
     /** Acts on the answers of {@link #ask}, and returns empty if another round is needed. */
-    public Optional<Found> decide(List<PeerSurvey.Answer> answers) throws IOException, BootException {
+    public Optional<ListedPlace> decide(List<PeerSurvey.Answer> answers) throws IOException, BootException {
         List<String> unknown = new ArrayList<>();
         List<PeerSurvey.Answer> known = new ArrayList<>();
         Iterator<String> names = listed.keySet().iterator();
@@ -133,7 +149,7 @@ public final class ClusterSearch {
         return other.token().equals(state.token()) ? "" : "it has another --initial-cluster-token";
     }
 
-    private Optional<Found> bootstrap(List<PeerSurvey.Answer> all) {
+    private Optional<ListedPlace> bootstrap(List<PeerSurvey.Answer> all) {
         long id = state.self().id();
         List<ClusterMember> founders = all.stream()
                 .map(answer -> {
@@ -157,10 +173,10 @@ public final class ClusterSearch {
                     + "; check that all members have the same --members, and can reach each other");
         }
         LOG.info("all listed members report that they have no data; bootstrapping a new cluster");
-        return Optional.of(new Found(id, new RemoteCluster(clusterId, founders, Optional.empty()), true));
+        return Optional.of(new ListedPlace(id, new RemoteCluster(clusterId, founders, Optional.empty()), true));
     }
 
-    private Optional<Found> join(List<PeerState> running, List<PeerSurvey.Answer> known)
+    private Optional<ListedPlace> join(List<PeerState> running, List<PeerSurvey.Answer> known)
             throws IOException, BootException {
         long id = state.self().id();
         if (running.stream().anyMatch(one -> running.stream().anyMatch(one::isApartFrom))) {
@@ -187,9 +203,11 @@ public final class ClusterSearch {
                         .thenComparing(PeerState::leads));
         Optional<Version> version = checkedVersion(best);
         if (hasFounder(best, id)) {
-            return Optional.of(new Found(id, new RemoteCluster(best.clusterId(), best.founders(), version), true));
+            return Optional.of(
+                    new ListedPlace(id, new RemoteCluster(best.clusterId(), best.founders(), version), true));
         } else if (best.member(id).isPresent()) {
-            return Optional.of(new Found(id, new RemoteCluster(best.clusterId(), best.members(), version), false));
+            return Optional.of(
+                    new ListedPlace(id, new RemoteCluster(best.clusterId(), best.members(), version), false));
         } else if (running.stream().allMatch(other -> other.leader() == 0)) {
             return waitFor("the cluster of "
                     + running.stream().map(other -> other.self().name()).collect(Collectors.joining(", "))
@@ -229,7 +247,7 @@ public final class ClusterSearch {
                 proposedClusterId);
     }
 
-    private Optional<Found> waitFor(String reason) {
+    private Optional<ListedPlace> waitFor(String reason) {
         waitingFor = reason;
         log.waitingFor(reason);
         return Optional.empty();

@@ -1,14 +1,14 @@
-package dev.quoin.server.bootstrap;
+package dev.quoin.server.admission;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
-import dev.quoin.server.membership.PeerState;
-import dev.quoin.server.membership.PeerSurvey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,14 +34,14 @@ public final class ObsoleteData {
         }
     }
 
-    public ObsoleteData(MemberOptions options, MemberDependencies dependencies) {
+    ObsoleteData(MemberOptions options, MemberDependencies dependencies) {
         this.options = options;
         this.dependencies = dependencies;
         files = new MembershipFiles(options.directory(), dependencies.disk());
     }
 
     /** Returns the reason why the data of a member is obsolete when another process runs as that member. */
-    public static String duplicateOf(PeerState original) {
+    static String duplicateOf(PeerState original) {
         return "the data directory is a copy of that of " + original.self().describe() + ", which is running";
     }
 
@@ -49,9 +49,11 @@ public final class ObsoleteData {
      * Throws if a member with {@code --members} or {@code --join} runs elsewhere already. Call it before the transport opens: the peers
      * would send this process that member's messages. The copy stays obsolete, since it lacks what the original acknowledges from now on.
      */
-    public void refuseDuplicate(Booted booted) throws IOException {
+    void refuseDuplicate(Booted booted) throws IOException {
         PeerTransports peers = dependencies.peers();
-        if (peers == null || !joinsByItself() || options.cluster().forceNewCluster()) {
+        if (peers == null
+                || !AutomaticMembership.isEnabled(options, dependencies)
+                || options.cluster().forceNewCluster()) {
             return;
         }
         Set<String> urls = new TreeSet<>(booted.recordedUrls(dependencies.rafts()));
@@ -69,7 +71,8 @@ public final class ObsoleteData {
     /** Sets obsolete data aside if the settings let the member join again, and otherwise refuses it. */
     void setAside() throws IOException, BootException {
         String departure = files.departure();
-        boolean replaces = joinsByItself() && dependencies.discovery().replaces();
+        boolean replaces = AutomaticMembership.isEnabled(options, dependencies)
+                && dependencies.discovery().replaces();
         boolean left = departure.equals(DataLayout.LEFT);
         if (departure.isEmpty() || departure.equals(DataLayout.LEAVING) || (left && !replaces)) {
             return;
@@ -84,10 +87,6 @@ public final class ObsoleteData {
                 .addKeyValue("path", kept)
                 .addKeyValue("reason", left ? "the member has left its cluster" : departure)
                 .log("set the member's data aside, so that it can join anew");
-    }
-
-    private boolean joinsByItself() {
-        return options.isListed() || dependencies.discovery().joinSettings().isSet();
     }
 
     /** Only the latest data is kept. The file that demands the move goes with the last step, so that a crash repeats the rest. */

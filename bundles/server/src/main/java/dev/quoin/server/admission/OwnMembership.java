@@ -1,12 +1,9 @@
-package dev.quoin.server.service.cluster;
+package dev.quoin.server.admission;
 
 import dev.quoin.api.peer.PeerTransport;
-import dev.quoin.server.bootstrap.ClusterSearch;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.ClusterMember;
-import dev.quoin.server.membership.PeerState;
 import dev.quoin.server.membership.Removal;
-import dev.quoin.server.membership.SelfPromotion;
 import dev.quoin.server.membership.WaitLog;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
@@ -25,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * nothing. Otherwise it asks the listed members every second, because all that its own log names may have moved or been replaced.
  * It also keeps asking while its cluster has only a minority of them, because the others may be a cluster too.
  */
-public final class OwnMembership {
+final class OwnMembership {
     private static final Logger LOG = LoggerFactory.getLogger(OwnMembership.class);
     private static final long ROUND_MILLIS = 1_000;
 
@@ -72,12 +69,12 @@ public final class OwnMembership {
     }
 
     /** Returns whether the member looks after its own membership. */
-    public boolean isActive() {
+    boolean isActive() {
         return active;
     }
 
     /** Returns why the cluster cannot count on this member's vote, or the empty string. Any thread. */
-    public String problem() {
+    String problem() {
         ClusterMember recorded = member.membership().member(member.id());
         if (member.loop().leader() == 0 && !diagnosis.isEmpty()) {
             return diagnosis;
@@ -91,7 +88,7 @@ public final class OwnMembership {
     }
 
     /** Returns whether the member votes, and needs no further call to have joined. Any thread. */
-    public boolean hasJoined() {
+    boolean hasJoined() {
         return problem().isEmpty() && !promotion.isAsking();
     }
 

@@ -1,8 +1,10 @@
-package dev.quoin.server.membership;
+package dev.quoin.server.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Removal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

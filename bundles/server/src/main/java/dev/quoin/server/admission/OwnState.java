@@ -1,4 +1,4 @@
-package dev.quoin.server.service.cluster;
+package dev.quoin.server.admission;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
@@ -6,16 +6,14 @@ import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
-import dev.quoin.server.membership.PeerState;
-import dev.quoin.server.membership.PeerSurvey;
 import dev.quoin.server.service.MemberContext;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** The {@link PeerState} of a running member, and its means to ask for those of the listed members. Any thread. */
-public final class OwnState {
+/** The {@link PeerState} of a running member, and its way to ask for those of the listed members. Any thread. */
+final class OwnState {
     private final MemberContext member;
     private final List<ClusterMember> founders;
     private final Map<String, String> listedUrls;
@@ -36,7 +34,7 @@ public final class OwnState {
     }
 
     /** Answers {@link PeerState#PATH}. */
-    public void handle(HttpRequest request, HttpResponder responder) {
+    void handle(HttpRequest request, HttpResponder responder) {
         if (!Responses.refusedMethod(request, responder)) {
             String id = request.parameter("id");
             responder.respond(
@@ -82,8 +80,7 @@ public final class OwnState {
 
     /** Returns whether the member has {@code --members} or {@code --join}. */
     boolean joinsByItself() {
-        return member.options().isListed()
-                || member.dependencies().discovery().joinSettings().isSet();
+        return AutomaticMembership.isEnabled(member.options(), member.dependencies());
     }
 
     boolean isThisProcess(PeerState state) {

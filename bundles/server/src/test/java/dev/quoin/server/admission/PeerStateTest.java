@@ -1,4 +1,4 @@
-package dev.quoin.server.membership;
+package dev.quoin.server.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Removal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.quoin.server.service.cluster;
+package dev.quoin.server.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,10 +6,8 @@ import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.gocompat.net.EtcdUrls;
-import dev.quoin.server.bootstrap.ObsoleteData;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MembershipJson;
-import dev.quoin.server.membership.PeerState;
 import dev.quoin.server.membership.PeerUrls;
 import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.service.MemberContext;

@@ -1,9 +1,8 @@
-package dev.quoin.server.service.cluster;
+package dev.quoin.server.admission;
 
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.ClusterMember;
-import dev.quoin.server.membership.PeerState;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
@@ -11,13 +10,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Ends the run of a member whose data no longer belongs to its cluster, and decides whether it then joins anew. Any thread. */
-public final class Departures {
+final class Departures {
     private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
     private static final int ATTEMPTS = 5;
     private static final long RETRY_MILLIS = 1_000;
@@ -26,7 +24,7 @@ public final class Departures {
     private final RequestPipeline pipeline;
     private final OwnState own;
     private final MembershipFiles files;
-    private final Ends ends;
+    private final AutomaticMembership.Listener listener;
     private final AtomicBoolean ending = new AtomicBoolean();
 
     /** Whether an earlier process had begun to leave. */
@@ -34,20 +32,22 @@ public final class Departures {
 
     private volatile List<ClusterMember> joining;
 
-    /** The ways in which a run ends: the member is {@code removed}, its directory has to be opened anew, or it has {@code failed}. */
-    public record Ends(Runnable removed, Runnable reopen, Consumer<Throwable> failed) {}
-
     private interface FileChange {
         void run() throws IOException;
     }
 
-    Departures(MemberContext member, RequestPipeline pipeline, OwnState own, MembershipFiles files, Ends ends)
+    Departures(
+            MemberContext member,
+            RequestPipeline pipeline,
+            OwnState own,
+            MembershipFiles files,
+            AutomaticMembership.Listener listener)
             throws IOException {
         this.member = member;
         this.pipeline = pipeline;
         this.own = own;
         this.files = files;
-        this.ends = ends;
+        this.listener = listener;
         wasLeaving = !files.departure().isEmpty();
         joining = files.joining();
     }
@@ -70,12 +70,12 @@ public final class Departures {
     }
 
     /** Marks the data as obsolete, and has the directory opened anew. That sets the data aside, or refuses it with the reason. */
-    public void obsolete(String reason) {
+    void obsolete(String reason) {
         if (ending.compareAndSet(false, true)) {
             pipeline.guard().stop();
             write(() -> {
                 files.setDeparture(reason);
-                ends.reopen().run();
+                listener.reopen();
             });
         }
     }
@@ -103,7 +103,7 @@ public final class Departures {
         member.dependencies().disk().delete(request);
         member.dependencies().disk().syncDirectory(member.options().directory().root());
         if (files.isForced()) {
-            ends.reopen().run();
+            listener.reopen();
         } else {
             ending.set(false);
         }
@@ -111,11 +111,11 @@ public final class Departures {
 
     /** Reports a removal that the member has learned by asking. */
     void learnedOfRemoval() {
-        ends.removed().run();
+        listener.removed();
     }
 
     /** Lets a removed member join anew unless an operator has removed it, and otherwise runs {@code stayOut}. */
-    public void afterRemoval(Runnable stayOut) {
+    void afterRemoval(Runnable stayOut) {
         boolean replaces =
                 own.joinsByItself() && member.dependencies().discovery().replaces();
         if (replaces && wasLeaving) {
@@ -156,7 +156,7 @@ public final class Departures {
             try {
                 change.run();
             } catch (IOException e) {
-                ends.failed().accept(e);
+                listener.failed(e);
             }
         });
         if (!queued) {

@@ -1,7 +1,8 @@
-package dev.quoin.server.membership;
+package dev.quoin.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.server.membership.ClusterMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

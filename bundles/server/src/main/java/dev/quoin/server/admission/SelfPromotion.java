@@ -1,5 +1,6 @@
-package dev.quoin.server.membership;
+package dev.quoin.server.admission;
 
+import dev.quoin.server.membership.ClusterMember;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides when a learner that has joined by itself asks for its promotion. Any thread. */
-public final class SelfPromotion {
-    public static final long STEP_MILLIS = 100;
+final class SelfPromotion {
+    static final long STEP_MILLIS = 100;
 
     private static final int RETRY_STEPS = 10;
     private static final int LOG_STEPS = 100;
@@ -23,12 +24,12 @@ public final class SelfPromotion {
     private long steps;
 
     /** @param ask requests the promotion of a member ID once, and gets the voters' client URLs */
-    public SelfPromotion(BiFunction<Long, List<String>, CompletableFuture<Void>> ask) {
+    SelfPromotion(BiFunction<Long, List<String>, CompletableFuture<Void>> ask) {
         this.ask = ask;
     }
 
     /** Begins an attempt if one is due, and returns whether the member has still to become a voter. */
-    public synchronized boolean step(long self, List<ClusterMember> members, LongPredicate reachable) {
+    synchronized boolean step(long self, List<ClusterMember> members, LongPredicate reachable) {
         List<ClusterMember> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         if (voters.stream().anyMatch(voter -> voter.id() == self)) {
@@ -62,11 +63,11 @@ public final class SelfPromotion {
         return true;
     }
 
-    public synchronized boolean isAsking() {
+    synchronized boolean isAsking() {
         return attempt != null && !attempt.isDone();
     }
 
-    public synchronized void cancel() {
+    synchronized void cancel() {
         if (attempt != null) {
             attempt.cancel(true);
         }

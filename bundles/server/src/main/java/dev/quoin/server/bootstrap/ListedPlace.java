@@ -1,0 +1,4 @@
+package dev.quoin.server.bootstrap;
+
+/** The place that a member with {@code --members} and without data has found. If it {@code founds} the cluster, its members are the founders. */
+public record ListedPlace(long memberId, RemoteCluster cluster, boolean founds) {}
