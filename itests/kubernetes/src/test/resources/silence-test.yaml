@@ -175,6 +175,14 @@ tests:
   promql_expr_test:
   - {expr: *firing, eval_time: 59m, exp_samples: []}
   - {expr: *firing, eval_time: 2h, exp_samples: [{labels: '{alertname="EtcdBackupGone"}', value: 1}]}
+- name: a cluster is created anew beside its backups
+  interval: 5m
+  input_series:
+  - {series: 'etcd_operator_backups_held{namespace="good",name="b"}', values: '0+0x12 1+0x12'}
+  - {series: 'etcd_operator_leader{namespace="good"}', values: '1+0x24'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 59m, exp_samples: []}
+  - {expr: *firing, eval_time: 2h, exp_samples: [{labels: '{alertname="EtcdBackupHeld"}', value: 1}]}
 - name: old backups are no longer deleted
   interval: 5m
   input_series:

@@ -4,6 +4,8 @@ kind: EtcdRestore
 metadata:
   name: example
 spec:
+  # It runs once for this id, however often it is created. Give the next restore another.
+  id: restore-1
   etcdCluster:
     name: example
   backupStorageType: S3

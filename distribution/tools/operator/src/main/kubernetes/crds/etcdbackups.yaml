@@ -64,7 +64,7 @@ spec:
                   retentionInSecond: {type: integer, description: How far back a continuous backup reaches. By default as far as its archive says; 604800 for a new one.}
                   noDelete: {type: boolean, description: "A continuous backup deletes no file, for a write-once bucket."}
                   acceptCluster:
-                    description: The ID of a cluster that may continue another's archive. Not needed after a restore of the same EtcdCluster.
+                    description: The ID of a cluster that may continue another's backups. Not needed after a restore of the same EtcdCluster.
                     type: string
               storageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:
@@ -124,3 +124,8 @@ spec:
               path: {type: string, description: "Of that backup, as an EtcdRestore names it."}
               size: {type: integer, description: "Of that backup, in bytes."}
               sha256: {type: string, description: Of that backup's file.}
+              clusterID: {type: string, description: "Of the cluster that gave that backup, in hexadecimal."}
+              held:
+                description: The paths of backups that are kept because the cluster may lack their data, highest revision first.
+                type: array
+                items: {type: string}

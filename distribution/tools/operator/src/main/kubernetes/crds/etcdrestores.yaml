@@ -37,6 +37,7 @@ spec:
             description: What to restore, and where from. The operator reports an invalid value in status.reason.
             type: object
             properties:
+              id: {type: string, description: "A name of your choice. A restore with this id runs once for its cluster, however often it is created."}
               etcdCluster:
                 type: object
                 properties:

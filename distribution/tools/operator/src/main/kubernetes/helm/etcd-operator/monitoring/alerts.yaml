@@ -98,6 +98,12 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: 'Backup {{ $labels.namespace }}/{{ $labels.name }} keeps failing. See status.Reason of the EtcdBackup.'
+  - alert: EtcdBackupHeld
+    expr: etcd_operator_backups_held > 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The cluster of backup {{ $labels.namespace }}/{{ $labels.name }} may have lost its data: its revision has fallen, or its ID has changed without a restore. status.held of the EtcdBackup names the last backup from before.'
 # Work that has stopped without an error. An alert on a series that has vanished ends after a day.
 - name: quoin-liveness
   rules:

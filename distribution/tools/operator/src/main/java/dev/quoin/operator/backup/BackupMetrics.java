@@ -17,6 +17,7 @@ final class BackupMetrics {
     private final Metrics.Family failing;
     private final Metrics.Family deadline;
     private final Metrics.Family retentionFailures;
+    private final Metrics.Family held;
 
     BackupMetrics(Metrics metrics) {
         attempts = metrics.counter("etcd_operator_backups_attempt_total", "Backups that were attempted");
@@ -32,6 +33,8 @@ final class BackupMetrics {
                 "Unix time by which a periodic or continuous backup should have its next success");
         retentionFailures = metrics.counter(
                 "etcd_operator_backups_retention_failures_total", "Backups after which old files could not be deleted");
+        held = metrics.gauge(
+                "etcd_operator_backups_held", "Backups that are kept because the cluster may lack their data");
     }
 
     void retentionFailed(EtcdBackup backup) {
@@ -55,6 +58,7 @@ final class BackupMetrics {
         size.set(status.size() == null ? 0 : status.size().doubleValue(), labels(backup));
         failing.set(status.reason() == null ? 0 : 1, labels(backup));
         retentionFailures.add(0, labels(backup));
+        held.set(status.held() == null ? 0 : status.held().size(), labels(backup));
         showDeadline(backup, status);
         if (status.timeline() != null) {
             timeline.set(status.timeline(), labels(backup));
@@ -76,7 +80,7 @@ final class BackupMetrics {
     }
 
     void forget(EtcdBackup backup) {
-        List.of(attempts, successes, lastSuccess, size, duration, timeline, failing, deadline, retentionFailures)
+        List.of(attempts, successes, lastSuccess, size, duration, timeline, failing, deadline, retentionFailures, held)
                 .forEach(family -> family.remove(labels(backup)));
     }
 

@@ -2,6 +2,7 @@ package dev.quoin.operator.backup;
 
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.AbsentException;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -189,6 +190,9 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             BackupRun.Saved saved = save(backup, spec, started);
             write(backup, backup.status().saved(saved, clock.instant()));
             events.normal(backup, "BackupSucceeded", "Saved and verified " + saved.path());
+            if (!saved.held().isEmpty()) {
+                events.warning(backup, "BackupHeld", EarlierHistories.warning(saved.held()));
+            }
             if (saved.warning() != null) {
                 metrics.retentionFailed(backup);
                 events.warning(backup, "RetentionFailed", saved.warning());
@@ -227,7 +231,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             }
             try {
                 paths.acquire(backup, spec);
-                BackupRun.Saved saved = new BackupRun(spec, store, transfer).store(upload);
+                BackupRun.Saved saved = new BackupRun(spec, store, transfer, work)
+                        .store(upload, histories(backup, spec, upload.taken.clusterId()));
                 upload.deleteFile();
                 return saved;
             } catch (IOException | InvalidSpecException | RuntimeException e) {
@@ -235,6 +240,13 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
                 throw e;
             }
         }
+    }
+
+    private EarlierHistories histories(EtcdBackup backup, BackupSpec spec, String clusterId) {
+        Instant settledAt = Long.toHexString(spec.acceptedCluster()).equals(clusterId)
+                ? clock.instant()
+                : EarlierHistories.restoredAt(scope.list(kubernetes, EtcdCluster.class), clusterId);
+        return new EarlierHistories(spec.location(), backup.status(), clusterId, settledAt);
     }
 
     private SnapshotSource.Taken takeSnapshot(EtcdConnection etcd, Transfer transfer) throws IOException {

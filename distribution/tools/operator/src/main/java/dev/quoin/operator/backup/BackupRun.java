@@ -1,5 +1,6 @@
 package dev.quoin.operator.backup;
 
+import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
@@ -9,12 +10,15 @@ import dev.quoin.operator.runtime.TlsKeys;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
+import dev.quoin.operator.storage.WorkDirectory;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,19 +42,27 @@ final class BackupRun {
     private final BackupSpec spec;
     private final ArchiveStore store;
     private final Transfer transfer;
+    private final WorkDirectory work;
 
     /**
      * A verified backup.
      *
+     * @param held the paths of the backups whose data the cluster may lack
      * @param warning why older backups could not be deleted
      */
     record Saved(
             String path,
-            Snapshot snapshot,
-            String etcdVersion,
-            @Nullable String warning) {}
+            SnapshotSource.Taken taken,
+            List<String> held,
+            @Nullable String warning) {
+        @Nullable
+        String message() {
+            return held.isEmpty() ? warning : EarlierHistories.warning(held) + (warning == null ? "" : "; " + warning);
+        }
+    }
 
-    BackupRun(BackupSpec spec, ArchiveStore store, Transfer transfer) {
+    BackupRun(BackupSpec spec, ArchiveStore store, Transfer transfer, WorkDirectory work) {
+        this.work = work;
         this.spec = spec;
         this.store = store;
         this.transfer = transfer;
@@ -81,31 +93,101 @@ final class BackupRun {
         }
     }
 
-    Saved store(PendingUploads.Upload upload) throws StoreException {
+    Saved store(PendingUploads.Upload upload, EarlierHistories histories) throws StoreException {
         Snapshot snapshot = upload.taken.snapshot();
         BackupSeries series = new BackupSeries(spec.location().key());
         String key = spec.periodic() ? series.name(snapshot.revision(), upload.time) : series.key();
         try {
             if (!upload.stored) {
-                transfer.begin("uploading the snapshot");
-                try (InputStream content = transfer.counted(Files.newInputStream(snapshot.file()))) {
-                    store.put(key, content);
+                if (!spec.periodic() && upload.setAside.isEmpty()) {
+                    upload.setAside = setAsideHigher(series, upload);
                 }
+                put(key, snapshot);
                 upload.stored = true;
             }
             readBack(key, upload);
         } catch (IOException e) {
             throw new StoreException(e);
         }
-        String warning = null;
-        if (spec.periodic() && spec.maxBackups() > 0) {
-            try {
-                expire(series, key);
-            } catch (IOException e) {
-                warning = "failed to delete old backups: " + Transfer.describe(e);
-            }
+        return spec.periodic()
+                ? retain(series, key, upload.taken, histories)
+                : new Saved(spec.location().path(key), upload.taken, upload.setAside, null);
+    }
+
+    private void put(String key, Snapshot snapshot) throws IOException {
+        transfer.begin("uploading the snapshot");
+        try (InputStream content = transfer.counted(Files.newInputStream(snapshot.file()))) {
+            store.put(key, content);
         }
-        return new Saved(spec.location().path(key), snapshot, upload.taken.etcdVersion(), warning);
+    }
+
+    /** Copies the file that a single backup replaces, if that has a higher revision. Returns the copy's path, or none. */
+    private List<String> setAsideHigher(BackupSeries series, PendingUploads.Upload upload) throws IOException {
+        Path file = work.newFile();
+        try {
+            transfer.begin("reading the file that the backup replaces");
+            InputStream stored;
+            try {
+                stored = store.get(series.key());
+            } catch (IOException absent) {
+                // Without the right to list, a bucket answers for a missing file as for a forbidden one.
+                return List.of();
+            }
+            try (InputStream content = transfer.counted(stored);
+                    OutputStream out = Files.newOutputStream(file)) {
+                content.transferTo(out);
+            }
+            Snapshot replaced;
+            try {
+                replaced = Snapshot.verify(file, transfer);
+            } catch (IOException e) {
+                if (e.getCause() instanceof DamagedImageException) {
+                    return List.of();
+                }
+                throw e;
+            }
+            if (replaced.revision() <= upload.taken.snapshot().revision()) {
+                return List.of();
+            }
+            String copy = series.name(replaced.revision(), upload.time);
+            put(copy, replaced);
+            if (!Snapshot.sha256(transfer.counted(store.get(copy))).equals(replaced.sha256())) {
+                throw new IOException(spec.location().path(copy) + " differs from the file that it is a copy of");
+            }
+            return List.of(spec.location().path(copy));
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    /** Deletes the oldest files. Those that are held or have a higher revision stay, and do not count for {@code maxBackups}. */
+    private Saved retain(BackupSeries series, String key, SnapshotSource.Taken taken, EarlierHistories histories) {
+        long revision = taken.snapshot().revision();
+        String warning = null;
+        List<String> held = paths(histories.held(histories.known(), revision));
+        try {
+            // The new backup stays even if others have later times, as after a correction of the clock.
+            List<BackupSeries.File> others = series.newestFirst(store).stream()
+                    .filter(file -> !file.name().equals(key))
+                    .toList();
+            List<BackupSeries.File> kept = histories.held(others, revision);
+            held = paths(kept);
+            if (spec.maxBackups() > 0) {
+                expire(others.stream()
+                        .filter(file -> file.revision() <= revision && !kept.contains(file))
+                        .skip(spec.maxBackups() - 1)
+                        .map(BackupSeries.File::name)
+                        .toList());
+            }
+        } catch (IOException e) {
+            // A backup that deletes nothing needs no right to list.
+            warning = spec.maxBackups() == 0 ? null : "failed to delete old backups: " + Transfer.describe(e);
+        }
+        return new Saved(spec.location().path(key), taken, held, warning);
+    }
+
+    private List<String> paths(List<BackupSeries.File> files) {
+        return files.stream().map(file -> spec.location().path(file.name())).toList();
     }
 
     private void readBack(String key, PendingUploads.Upload upload) throws IOException {
@@ -133,12 +215,7 @@ final class BackupRun {
         }
     }
 
-    /** The new backup stays even if others have later times, as after a correction of the clock. */
-    private void expire(BackupSeries series, String kept) throws IOException {
-        List<String> expired = series.newestFirst(store).stream()
-                .filter(key -> !key.equals(kept))
-                .skip(spec.maxBackups() - 1)
-                .toList();
+    private void expire(List<String> expired) throws IOException {
         // One file that cannot be deleted, such as one under a legal hold, does not keep the others.
         List<IOException> failures = new ArrayList<>();
         for (int i = expired.size() - 1; i >= 0 && failures.size() < DELETE_FAILURES_MAX; i--) {

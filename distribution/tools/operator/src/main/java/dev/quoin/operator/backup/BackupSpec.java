@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param encryptionSecret empty for a backup in the clear
  * @param interval zero for a single backup
  * @param maxBackups zero to keep all
+ * @param acceptedCluster the ID of a cluster that may continue another's backups, or 0
  * @param continuous null unless the log is archived; {@code interval} is then that of the base snapshots
  */
 record BackupSpec(
@@ -32,6 +33,7 @@ record BackupSpec(
         Duration timeout,
         Duration interval,
         long maxBackups,
+        long acceptedCluster,
         Archiver.@Nullable Settings continuous) {
 
     private static final int ENDPOINTS_MAX = 32;
@@ -72,16 +74,21 @@ record BackupSpec(
                 timeout == 0 ? DEFAULT_TIMEOUT : Duration.ofSeconds(timeout),
                 interval,
                 policy.number("maxBackups", BACKUPS_MAX),
+                acceptedCluster(policy),
                 continuous(policy, interval));
+    }
+
+    private static long acceptedCluster(SpecFields policy) throws InvalidSpecException {
+        String cluster = policy.text("acceptCluster");
+        if (!cluster.matches("\\p{XDigit}{0,16}")) {
+            throw policy.invalid("acceptCluster", "must be a cluster's ID in hexadecimal");
+        }
+        return cluster.isEmpty() ? 0 : Long.parseUnsignedLong(cluster, 16);
     }
 
     private static Archiver.@Nullable Settings continuous(SpecFields policy, Duration interval)
             throws InvalidSpecException {
         long retention = policy.number("retentionInSecond", 10 * SECONDS_MAX);
-        String cluster = policy.text("acceptCluster");
-        if (!cluster.matches("\\p{XDigit}{0,16}")) {
-            throw policy.invalid("acceptCluster", "must be a cluster's ID in hexadecimal");
-        }
         if (!policy.flag("continuous")) {
             if (retention > 0) {
                 throw policy.invalid("retentionInSecond", "needs continuous: true; a periodic backup takes maxBackups");
@@ -98,7 +105,7 @@ record BackupSpec(
         Archiver.Settings settings = new Archiver.Settings(
                 interval.isZero() ? Archiver.Settings.DEFAULTS.baseInterval() : interval,
                 retention == 0 ? null : Duration.ofSeconds(retention),
-                cluster.isEmpty() ? 0 : Long.parseUnsignedLong(cluster, 16));
+                acceptedCluster(policy));
         return policy.flag("noDelete") ? settings.withoutDeleting() : settings;
     }
 

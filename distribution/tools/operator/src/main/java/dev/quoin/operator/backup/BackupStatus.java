@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of an {@link EtcdBackup}. The fields from {@code etcdVersion} to {@code sha256} describe the last verified backup.
+ * The status of an {@link EtcdBackup}. The fields from {@code etcdVersion} to {@code clusterID} describe the last verified backup.
  *
  * @param phase null if coreos's operator wrote the status
  * @param succeeded whether the last finished attempt did
@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownedPath see {@link PathOwners}
  * @param timeline the one that a continuous backup writes
  * @param encryptionKey the ID of the public key with which it writes
+ * @param held the paths of the backups whose data the cluster may lack; see {@link EarlierHistories}
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -45,6 +46,8 @@ public record BackupStatus(
         @Nullable String path,
         @Nullable Long size,
         @Nullable String sha256,
+        @Nullable String clusterID,
+        @Nullable List<String> held,
         @Nullable List<Condition> conditions) {
 
     static final String PENDING = "Pending";
@@ -53,7 +56,8 @@ public record BackupStatus(
     static final String FAILED = "Failed";
 
     static final BackupStatus EMPTY = new BackupStatus(
-            PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+            null, null);
 
     BackupStatus started(long generation, Instant now) {
         return attempt(
@@ -93,6 +97,8 @@ public record BackupStatus(
                 path,
                 size,
                 sha256,
+                clusterID,
+                held,
                 conditions);
     }
 
@@ -102,18 +108,20 @@ public record BackupStatus(
                 true,
                 null,
                 null,
-                saved.warning(),
+                saved.message(),
                 observedGeneration,
                 lastExecutionDate,
                 ownedPath,
                 null,
                 null,
-                saved.etcdVersion(),
-                saved.snapshot().revision(),
+                saved.taken().etcdVersion(),
+                saved.taken().snapshot().revision(),
                 date(now),
                 saved.path(),
-                saved.snapshot().size(),
-                saved.snapshot().sha256(),
+                saved.taken().snapshot().size(),
+                saved.taken().snapshot().sha256(),
+                saved.taken().clusterId(),
+                saved.held().isEmpty() ? null : saved.held(),
                 conditions);
     }
 
@@ -136,6 +144,8 @@ public record BackupStatus(
                 newest == null ? etcdRevision : Long.valueOf(newest.revision()),
                 newest == null ? lastSuccessDate : date(Instant.ofEpochMilli(newest.time())),
                 folder,
+                null,
+                null,
                 null,
                 null,
                 conditions);
@@ -165,6 +175,8 @@ public record BackupStatus(
                 path,
                 size,
                 sha256,
+                clusterID,
+                held,
                 next.of(ready, failure, phase, message));
     }
 
@@ -193,6 +205,8 @@ public record BackupStatus(
                 path,
                 size,
                 sha256,
+                clusterID,
+                held,
                 conditions);
     }
 

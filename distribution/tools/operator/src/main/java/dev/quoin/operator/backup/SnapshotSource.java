@@ -36,7 +36,8 @@ final class SnapshotSource {
     private final Transfer transfer;
     private final List<String> failures = new ArrayList<>();
 
-    record Taken(Snapshot snapshot, String etcdVersion) {}
+    /** @param clusterId in hexadecimal */
+    record Taken(Snapshot snapshot, String etcdVersion, String clusterId) {}
 
     private record Member(String endpoint, StatusResponse status) {}
 
@@ -51,7 +52,9 @@ final class SnapshotSource {
             try {
                 download(client.forEndpoint(member.endpoint()), file);
                 return new Taken(
-                        Snapshot.verify(file, transfer), member.status().getVersion());
+                        Snapshot.verify(file, transfer),
+                        member.status().getVersion(),
+                        Long.toHexString(member.status().getHeader().getClusterId()));
             } catch (StatusRuntimeException e) {
                 failures.add(member.endpoint() + ": " + describe(e));
             } catch (IOException e) {

@@ -21,5 +21,8 @@ public final class EtcdCluster extends CustomResource<JsonNode, ClusterStatus> i
     /** While this annotation is set, a restore controls the pods and claims. See {@link ClusterStatus#restore}. */
     public static final String RESTORE_ANNOTATION = GROUP + "/restore";
 
+    /** When the last restore finished, in RFC 3339. */
+    public static final String RESTORED_AT_ANNOTATION = GROUP + "/restored-at";
+
     private static final long serialVersionUID = 1L;
 }

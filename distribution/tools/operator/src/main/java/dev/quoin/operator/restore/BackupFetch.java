@@ -21,6 +21,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,10 +93,20 @@ record BackupFetch(Stores stores, ArchiveKeys keys, WorkDirectory work) {
                 throw new IOException(
                         location.type().field() + ".path is a continuous backup: set spec.revision or spec.time", e);
             }
-            List<String> series = new BackupSeries(location.key()).newestFirst(store);
-            String hint =
-                    series.isEmpty() ? "" : "; the newest periodic backup there is " + location.path(series.get(0));
+            String hint = hint(location, new BackupSeries(location.key()).newestFirst(store));
             throw new FileNotFoundException(location.type().field() + ".path: " + e.getMessage() + hint);
         }
+    }
+
+    private static String hint(Location location, List<BackupSeries.File> series) {
+        if (series.isEmpty()) {
+            return "";
+        }
+        BackupSeries.File highest = Collections.max(series, BackupSeries.File.BY_REVISION);
+        return "; the newest periodic backup there is "
+                + location.path(series.get(0).name())
+                + (highest.equals(series.get(0))
+                        ? ""
+                        : ", but " + location.path(highest.name()) + " has a higher revision");
     }
 }

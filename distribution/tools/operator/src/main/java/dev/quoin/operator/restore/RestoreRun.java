@@ -95,6 +95,9 @@ final class RestoreRun {
     /** Returns when to look again. */
     Optional<Duration> advance(Instant now) throws IOException {
         try {
+            if (isRepeated()) {
+                return Optional.empty();
+            }
             if (plan == null) {
                 plan = verify();
                 write(RestoreStatus.VERIFIED, null);
@@ -112,6 +115,26 @@ final class RestoreRun {
             }
             return Optional.empty();
         }
+    }
+
+    /** Ends a restore whose {@code spec.id} has already run on the cluster, and returns whether it did. */
+    private boolean isRepeated() throws InvalidSpecException, IOException {
+        EtcdCluster cluster = cluster();
+        if (cluster == null) {
+            return false;
+        }
+        RestoreTarget target = new RestoreTarget(kubernetes, cluster);
+        if (target.claimedBy().equals(id)
+                || target.restoredBy(id)
+                || !target.hasRun(RestoreSpec.parse(restore.getSpec()))) {
+            return false;
+        }
+        String message = "a restore with this spec.id has already run, so nothing was changed";
+        services.server().withdraw(id);
+        plan = null;
+        write(RestoreStatus.SUCCEEDED, message);
+        services.events().normal(restore, "RestoreSkipped", message);
+        return true;
     }
 
     private RestoreStatus.Plan verify() throws InvalidSpecException, IOException {
@@ -208,8 +231,13 @@ final class RestoreRun {
                 throw new IOException("the annotation " + EtcdCluster.RESTORE_ANNOTATION
                         + " was removed from the EtcdCluster, or changed");
             }
+            RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
+            if (target.hasRun(spec)) {
+                // Its twin has finished while the backup was verified. The next pass reports that.
+                return Optional.of(POLL);
+            }
             prepare(planned, cluster, RestoreStatus.VERIFIED);
-            target.claim(id);
+            target.claim(id, spec);
         }
         if (!target.acknowledged(id)) {
             write(RestoreStatus.RESTORING, "waiting for the cluster's reconciler to pause");
@@ -236,7 +264,7 @@ final class RestoreRun {
                 .withName(planned.member())
                 .get();
         if (SeedPod.ready(pod)) {
-            target.release(id, planned.newRevision());
+            target.release(id, planned.newRevision(), services.clock().instant());
             finish(null);
             return Optional.empty();
         }

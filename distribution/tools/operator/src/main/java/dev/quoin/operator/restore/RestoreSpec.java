@@ -1,6 +1,9 @@
 package dev.quoin.operator.restore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hashing;
 import dev.quoin.archiver.replay.Target;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.SpecFields;
@@ -14,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated spec of an {@link EtcdRestore}.
  *
+ * @param id empty for a restore that runs each time it is created
  * @param encryptionSecret empty for a backup in the clear
  * @param point the point of a continuous backup; null for a snapshot file
  * @param asOf the time whose versions of the bucket are read; null for the current ones
  */
 record RestoreSpec(
+        String id,
         String cluster,
         Location location,
         String encryptionSecret,
@@ -27,9 +32,13 @@ record RestoreSpec(
         @Nullable Instant asOf) {
     private static final long DEFAULT_BUMP = 1_000_000_000;
     private static final long BUMP_MAX = 1_000_000_000_000L;
+    private static final int DIGEST_CHARS = 12;
 
     static RestoreSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
         SpecFields spec = SpecFields.of(json);
+        if (!spec.text("id").matches("[\\w.-]{0,63}")) {
+            throw spec.invalid("id", "must have at most 63 letters, digits, hyphens, underscores and dots");
+        }
         long bump = spec.number("revisionBump", BUMP_MAX);
         int timeline = (int) spec.number("timeline", Integer.MAX_VALUE);
         Target point = point(spec);
@@ -37,6 +46,7 @@ record RestoreSpec(
             throw spec.invalid("timeline", "needs revision or time; time: latest is the end of the timeline");
         }
         return new RestoreSpec(
+                spec.text("id"),
                 cluster(json),
                 Location.parse(spec, "backupStorageType"),
                 spec.name("encryptionSecret"),
@@ -86,11 +96,20 @@ record RestoreSpec(
         }
     }
 
+    /** Tells the backups and points apart that one {@code id} is used for. Clusters store it, so it must not change. */
+    String backupDigest() {
+        String text = location.path(location.key())
+                + (point == null ? "" : "\n" + point.kind() + " " + point.value() + " " + point.timeline())
+                + (asOf == null ? "" : "\n" + asOf);
+        return Hashing.sha256().hashString(text, UTF_8).toString().substring(0, DIGEST_CHARS);
+    }
+
     /** The same backup, at exactly the entry that was verified. */
     RestoreSpec at(RestoreStatus.Plan plan) {
         Long index = plan.backupIndex();
         int timeline = Objects.requireNonNullElse(plan.backupTimeline(), 0);
         return new RestoreSpec(
+                id,
                 cluster,
                 location,
                 encryptionSecret,

@@ -2,6 +2,7 @@ package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Strings;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.cluster.MemberPods;
@@ -13,7 +14,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,9 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
 
     /** The revision at which that restore started the cluster. */
     static final String RESTORED_REVISION = EtcdCluster.GROUP + "/restored-revision";
+
+    /** See {@link RestoreIds}. */
+    static final String RESTORE_IDS = EtcdCluster.GROUP + "/restore-ids";
 
     /** The names of the cluster's claims before an unfinished restore; absent until that deletes the first pod. */
     static final String PREVIOUS_CLAIMS = EtcdCluster.GROUP + "/previous-claims";
@@ -51,9 +57,21 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
         return revision.matches("\\d{1,18}") ? Long.parseLong(revision) : 0;
     }
 
-    void claim(String id) {
+    /** See {@link RestoreIds#haveRun}. */
+    boolean hasRun(RestoreSpec spec) throws IOException {
+        return ids().haveRun(spec, claimedBy());
+    }
+
+    private RestoreIds ids() {
+        return RestoreIds.parse(annotation(RESTORE_IDS));
+    }
+
+    void claim(String id, RestoreSpec spec) {
         ObjectNode metadata = unchanged();
         ObjectNode annotations = metadata.putObject("annotations").put(EtcdCluster.RESTORE_ANNOTATION, id);
+        if (!spec.id().isEmpty()) {
+            annotations.put(RESTORE_IDS, ids().claimedBy(spec, id).annotation());
+        }
         // A restore that takes over from an unfinished one has the same way back.
         if (claimedBy().isEmpty() && !claims().isEmpty()) {
             annotations.putNull(PREVIOUS_CLAIMS);
@@ -147,10 +165,12 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
     }
 
     /** Hands the cluster back to its reconciler, which adds the other members. */
-    void release(String id, long revision) {
+    void release(String id, long revision, Instant now) {
         ObjectNode metadata = unchanged();
         metadata.putObject("annotations")
                 .put(RESTORED_BY, id)
+                .put(RESTORE_IDS, Strings.emptyToNull(ids().releasedBy(id).annotation()))
+                .put(EtcdCluster.RESTORED_AT_ANNOTATION, now.toString())
                 .put(RESTORED_REVISION, Long.toString(revision))
                 .putNull(PREVIOUS_CLAIMS)
                 .putNull(EtcdCluster.RESTORE_ANNOTATION);

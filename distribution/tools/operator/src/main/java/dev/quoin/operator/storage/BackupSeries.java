@@ -7,6 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,20 +17,37 @@ public record BackupSeries(String key) {
             DateTimeFormatter.ofPattern("uuuu-MM-dd-HH:mm:ss").withZone(ZoneOffset.UTC);
     private static final Pattern SUFFIX = Pattern.compile("_v(\\d{1,18})_(\\d{4}-\\d\\d-\\d\\d-\\d\\d:\\d\\d:\\d\\d)");
 
+    /** One backup, with the revision and the time that its name states. */
+    public record File(String name, long revision, String time) {
+        /** Orders by revision, and then by time. */
+        public static final Comparator<File> BY_REVISION =
+                Comparator.comparingLong(File::revision).thenComparing(File::time);
+
+        public boolean isAfter(Instant other) {
+            return time.compareTo(TIME.format(other)) > 0;
+        }
+    }
+
     public String name(long revision, Instant time) {
         return key + "_v" + revision + "_" + TIME.format(time);
     }
 
-    /** The stored files of this series and no others, newest first. Time decides: a restore can lower the revision. */
-    public List<String> newestFirst(ArchiveStore store) throws IOException {
-        return store.list(key + "_v").stream()
-                .filter(name -> name.startsWith(key))
-                .map(name -> SUFFIX.matcher(name.substring(key.length())))
+    /** Empty if the name is not of this series. */
+    public Optional<File> parse(String name) {
+        return Optional.of(name)
+                .filter(it -> it.startsWith(key))
+                .map(it -> SUFFIX.matcher(it.substring(key.length())))
                 .filter(Matcher::matches)
-                .sorted(Comparator.comparing((Matcher suffix) -> suffix.group(2))
-                        .thenComparingLong(suffix -> Long.parseLong(suffix.group(1)))
+                .map(suffix -> new File(name, Long.parseLong(suffix.group(1)), suffix.group(2)));
+    }
+
+    /** The stored files of this series and no others, newest first. Time decides: a restore can lower the revision. */
+    public List<File> newestFirst(ArchiveStore store) throws IOException {
+        return store.list(key + "_v").stream()
+                .flatMap(name -> parse(name).stream())
+                .sorted(Comparator.comparing(File::time)
+                        .thenComparingLong(File::revision)
                         .reversed())
-                .map(suffix -> key + suffix.group())
                 .toList();
     }
 }

@@ -15,6 +15,7 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.http.MockS3;
 import dev.quoin.operator.fixture.MockApiServer;
+import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.storage.Stores;
@@ -49,7 +50,7 @@ final class BackupReconcilerTest {
     private static final MockApiServer API = new MockApiServer();
     private static final MockS3 S3 = new MockS3();
     private static final String HOURLY = "{backupIntervalInSecond: 3600, maxBackups: 2}";
-    private static final String OLD = "etcd/db_v900_2020-01-01-00:00:00";
+    private static final String OLD = "etcd/db_v2_2020-01-01-00:00:00";
 
     private static Server etcd;
     private static Server lagging;
@@ -139,6 +140,99 @@ final class BackupReconcilerTest {
         assertThat(S3.objects.keySet().stream().filter(key -> !others.contains(key)))
                 .containsExactly("etcd/db_v3_2030-01-02-03:04:05", "etcd/db_v3_2030-01-02-04:04:05");
         assertThat(S3.objects.keySet()).containsAll(others);
+    }
+
+    @Test
+    void aClusterThatIsCreatedAnewPushesOutNoBackupOfAHigherRevision() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 3);
+        List<String> good = List.copyOf(S3.objects.keySet());
+        assertThat(status("b").has("message")).isFalse();
+        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 0");
+
+        API.remove("etcdbackups/b");
+        create("b", HOURLY);
+        backUpHourly(lagging, 4);
+        assertThat(S3.objects.keySet()).containsAll(good).hasSize(4);
+        assertHeld("backups/" + good.get(1));
+
+        // The revision of the new history passes that of the old.
+        backUpHourly(etcd, 3);
+        assertThat(status("b").path("held").toString()).contains(good.get(1));
+        assertThat(S3.objects).containsKey(good.get(1)).doesNotContainKey(good.get(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restored", "accepted", "moved"})
+    void theLastBackupBeforeAChangeOfTheClustersIdIsHeldUntilAPersonActs(String act) {
+        create("b", HOURLY);
+        backUpHourly(etcd, 2);
+        String id = status("b").path("clusterID").asText();
+        String last = status("b").path("path").asText();
+        API.apply("EtcdBackup", "b", "status: {clusterID: abc}");
+        String restored = "{metadata: {annotations: {" + EtcdCluster.RESTORED_AT_ANNOTATION + ": '%s'}},"
+                + " status: {clusterIDs: ['" + id + "']}}";
+        API.apply("EtcdCluster", "c", restored.formatted(MockApiServer.START));
+        backUpHourly(etcd, 3);
+        assertHeld(last);
+        assertThat(S3.objects).hasSize(3);
+
+        switch (act) {
+            case "restored" -> API.apply("EtcdCluster", "c", restored.formatted(now));
+            case "accepted" -> API.apply("EtcdBackup", "b", "spec: {backupPolicy: {acceptCluster: '" + id + "'}}");
+            default -> S3.objects.remove(last.substring("backups/".length()));
+        }
+        backUpHourly(etcd, 1);
+        assertThat(status("b").has("held")).isFalse();
+        assertThat(status("b").has("message")).isFalse();
+        assertThat(S3.objects).hasSize(2);
+    }
+
+    @Test
+    void aBackupWithoutRetentionAndTheRightToListStillWarns() {
+        S3.refused = request -> request.query.containsKey("prefix");
+        create("b", "{backupIntervalInSecond: 3600}");
+        backUpHourly(etcd, 2);
+        String last = status("b").path("path").asText();
+        assertThat(status("b").has("message")).isFalse();
+        backUpHourly(lagging, 2);
+        assertHeld(last);
+    }
+
+    @Test
+    void aSingleBackupKeepsACopyOfAFileWithAHigherRevision() {
+        S3.objects.put("etcd/db", new byte[1]);
+        for (int i = 0; i < 2; i++) {
+            API.remove("etcdbackups/b");
+            create("b", "{}");
+            reconcile("b");
+            assertThat(status("b").path("succeeded").asBoolean()).isTrue();
+        }
+        assertThat(S3.objects).containsOnlyKeys("etcd/db");
+        byte[] good = S3.objects.get("etcd/db");
+
+        API.remove("etcdbackups/b");
+        create("b", "{}");
+        backUpHourly(lagging, 1);
+        assertHeld("backups/etcd/db_v3_2030-01-02-04:04:05");
+        assertThat(S3.objects.get("etcd/db_v3_2030-01-02-04:04:05")).isEqualTo(good);
+        assertThat(S3.objects.get("etcd/db")).isNotEqualTo(good);
+        assertThat(directory.resolve("work")).isEmptyDirectory();
+    }
+
+    private void backUpHourly(Server member, int times) {
+        API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + member.endpoint() + "']}");
+        for (int i = 0; i < times; i++) {
+            now = now.plus(Duration.ofHours(1));
+            reconcile("b");
+        }
+    }
+
+    private void assertHeld(String path) {
+        assertThat(status("b").path("held")).map(JsonNode::asText).containsExactly(path);
+        assertThat(status("b").path("message").asText()).contains(path);
+        assertThat(API.events()).last().asString().startsWith("BackupHeld").contains(path);
+        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 1");
     }
 
     @Test

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** The conditions and the deadline that follow from a backup's status. */
 final class BackupStatusTest {
-    private static final BackupRun.Saved SAVED =
-            new BackupRun.Saved("p", new Snapshot(Path.of("p"), 1, "", 1, ""), "3.5.33", null);
+    private static final BackupRun.Saved SAVED = new BackupRun.Saved(
+            "p", new SnapshotSource.Taken(new Snapshot(Path.of("p"), 1, "", 1, ""), "3.5.33", "a"), List.of(), null);
 
     private BackupStatus status = BackupStatus.EMPTY;
     private Instant now = Instant.EPOCH;

@@ -8,6 +8,7 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +154,74 @@ final class RestoreSafetyTest extends RestoreFixture {
         createRestore("second");
         runToEnd("second");
         assertThat(status("second").path("succeeded").asBoolean()).isTrue();
+    }
+
+    @Test
+    void restoreWithAnIdRunsOnceHoweverOftenItIsCreated() throws IOException {
+        createWithId("first");
+        runToEnd("r");
+        assertRestored("r");
+        assertThat(annotation(EtcdCluster.RESTORED_AT_ANNOTATION)).isEqualTo(now.toString());
+        createWithId("second");
+        runToEnd("r");
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        List<String> pods = API.names("pods");
+
+        for (String id : List.of("first", "second")) {
+            createWithId(id);
+            assertThat(reconcile("r")).isEmpty();
+            assertThat(status("r").path("succeeded").asBoolean()).isTrue();
+            assertThat(status("r").path("message").asText()).contains("has already run");
+            assertThat(annotation(EtcdCluster.RESTORE_ANNOTATION)).isEmpty();
+        }
+        createWithId("first");
+        API.apply("EtcdRestore", "r", "spec: {volume: {path: another}}");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("reason").asText()).contains("with another backup", "give a new id");
+        assertThat(API.names("pods")).isEqualTo(pods);
+
+        for (long revision : new long[] {3_000_000_002L, 4_000_000_002L}) {
+            createWithId("");
+            runToEnd("r");
+            assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void restoreThatIsCreatedAgainHalfWayGoesOn() throws IOException {
+        createWithId("first");
+        startSeed("r");
+        createWithId("first");
+        runToEnd("r");
+        assertThat(API.names("pods")).containsExactly(seed("r"), "operator");
+        createWithId("first");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("message").asText()).contains("has already run");
+    }
+
+    @Test
+    void restoreThatWasRolledBackDoesNotRunWhenItIsCreatedAgain() throws IOException {
+        createWithId("first");
+        reconcile("r");
+        API.remove("etcdrestores/r");
+        requestRollback();
+        attend();
+        createWithId("first");
+        assertThat(reconcile("r")).isEmpty();
+        assertFailedWithoutChange("r", "was rolled back or replaced");
+
+        API.apply("EtcdRestore", "r", "spec: {id: 'a,b'}");
+        reconcile("r");
+        assertFailedWithoutChange("r", "spec.id: must have");
+        API.apply("EtcdRestore", "r", "spec: {id: second}");
+        runToEnd("r");
+        assertRestored("r");
+    }
+
+    private static void createWithId(String id) {
+        API.remove("etcdrestores/r");
+        createRestore("r");
+        API.apply("EtcdRestore", "r", "spec: {id: '" + id + "'}");
     }
 
     private static void requestRollback() {
