@@ -1,8 +1,10 @@
 package dev.quoin.deploy;
 
 import dev.quoin.api.status.StatusSource;
+import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Progress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -33,7 +35,13 @@ final class DeployStatus implements StatusSource {
     @Override
     public Map<String, Map<String, String>> sections() {
         Progress now = progress.get();
-        return Map.of("deployment", Map.of("serial", Long.toString(now.serial()), "state", now.state()));
+        Map<String, String> entries =
+                new HashMap<>(Map.of("serial", Long.toString(now.serial()), "state", now.state()));
+        if (now.outcome() == Outcome.ROLLING && now.phase() != Progress.Phase.BLOCKED) {
+            // The server then does not compare this member's plugins with the others'.
+            entries.put("rollout", "in progress");
+        }
+        return Map.of("deployment", entries);
     }
 
     @Override

@@ -52,7 +52,8 @@ final class Comparison {
 
     private List<String> missing(long id, String section, String kind, String effect) {
         Map<String, String> own = report(id).sections().get(section);
-        if (own == null) {
+        // During a rollout the members differ by design.
+        if (own == null || report(id).section(Report.DEPLOYMENT).containsKey(Report.ROLLOUT)) {
             return List.of();
         }
         Map<String, List<String>> holders = new TreeMap<>();

@@ -24,6 +24,11 @@ record Report(Map<String, Map<String, String>> sections, List<String> problems, 
     static final String FILTERS = "filters";
     static final String AUTHENTICATORS = "authenticators";
     static final String GATE = "gate";
+
+    /** The section of the bundle {@code deploy}. It has the entry {@link #ROLLOUT} while the member takes part in one. */
+    static final String DEPLOYMENT = "deployment";
+
+    static final String ROLLOUT = "rollout";
     static final Report EMPTY = of(Map.of());
 
     static final int ENTRIES_MAX = 1024;

@@ -40,6 +40,9 @@ public final class StatusMonitor implements AutoCloseable {
     /** The last report of each other member. It stays while that member is unreachable, so that no warning ends with an outage. */
     private final Map<Long, Report> peers = new ConcurrentHashMap<>();
 
+    /** The section {@link Report#DEPLOYMENT} of this member when it last asked the others. */
+    private volatile Map<String, String> deployment = Map.of();
+
     private final Set<Long> asking = ConcurrentHashMap.newKeySet();
     private final AtomicLong pollsWithoutChange = new AtomicLong();
 
@@ -103,7 +106,7 @@ public final class StatusMonitor implements AutoCloseable {
             return List.of();
         }
         Map<Long, Report> reports = new HashMap<>(peers);
-        reports.put(member.id(), member.report());
+        reports.put(member.id(), member.report().with(Report.of(Map.of(Report.DEPLOYMENT, deployment))));
         return question.apply(new Comparison(member.members().get(), reports), member.id());
     }
 
@@ -118,12 +121,23 @@ public final class StatusMonitor implements AutoCloseable {
         }
         if (untilPollMillis <= 0 || caughtUp) {
             untilPollMillis = POLL_MILLIS;
-            member.ifPresent(this::poll);
-            for (SourceRunner source : sources.values()) {
-                var unused = source.read().thenRun(() -> timer.now(this::logChanges));
-            }
+            var unused = CompletableFuture.allOf(
+                            sources.values().stream().map(SourceRunner::read).toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> timer.now(this::review));
         }
         wasServing = member.isPresent();
+    }
+
+    private void review() {
+        Map<String, String> now = new HashMap<>();
+        sources.values().forEach(source -> now.putAll(source.last().section(Report.DEPLOYMENT)));
+        if (!now.equals(deployment)) {
+            // The other members' reports are of an earlier stage of the deployment.
+            peers.clear();
+            deployment = now;
+        }
+        serving.get().ifPresent(this::poll);
+        logChanges();
     }
 
     private void poll(LocalMember self) {

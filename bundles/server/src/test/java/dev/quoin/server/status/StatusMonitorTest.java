@@ -137,6 +137,44 @@ class StatusMonitorTest {
     }
 
     @Test
+    void membersDifferWithoutAProblemOnlyWhileARolloutIsInProgress() {
+        Map<String, String> deployment = new HashMap<>(Map.of("serial", "1", "rollout", "in progress"));
+        addDeployment(deployment);
+        add(2, path -> withFilter(2, "active"));
+        executors.pass(POLL);
+        assertThat(monitor.problems()).isEmpty();
+        assertThat(compared()).doesNotContain("lacks");
+
+        deployment.remove("rollout");
+        executors.pass(POLL);
+        assertThat(monitor.problems()).singleElement().asString().startsWith("lacks the request filter");
+    }
+
+    @Test
+    void aReportFromBeforeADeploymentIsNotComparedWithWhatFollowed() {
+        Map<String, String> deployment = new HashMap<>(Map.of("serial", "1"));
+        addDeployment(deployment);
+        filters.add(new FilterState("example", "guard", false, FilterState.Condition.ACTIVE, "", 0, 0, 0));
+        add(2, path -> withFilter(2, "active"));
+        executors.pass(POLL);
+
+        filters.clear();
+        deployment.put("serial", "2");
+        peers.put("m2", path -> new CompletableFuture<>());
+        executors.pass(POLL);
+        assertThat(monitor.problems()).isEmpty();
+    }
+
+    private void addDeployment(Map<String, String> section) {
+        monitor.add(new StatusSource() {
+            @Override
+            public Map<String, Map<String, String>> sections() {
+                return Map.of("deployment", section);
+            }
+        });
+    }
+
+    @Test
     void theWarningOutlastsAnOutageButNotTheRemovalOfTheOtherMember() {
         add(2, path -> withFilter(2, "active"));
         executors.pass(POLL);
