@@ -225,7 +225,8 @@ final class Agent {
     private void upkeep(Parts parts) throws IOException {
         Deployment deployment = parts.documents().current();
         List<String> problems = new ArrayList<>(keys.problems());
-        problems.add(parts.documents().keyProblem(parts.cluster().view()));
+        String keyProblem = parts.documents().keyProblem(parts.cluster().view());
+        problems.add(keyProblem);
         problems.add(parts.documents().obstacle());
         problems.add(parts.documents().unverified());
         problems.removeIf(String::isEmpty);
@@ -237,7 +238,8 @@ final class Agent {
         }
         parts.status().inspected(problems, notes);
         LocalState state = parts.store().get();
-        if (!parts.reconciler().isSettled() || !state.joined()) {
+        // A document that this member cannot verify may need the jars that were restored with it.
+        if (!parts.reconciler().isSettled() || !state.joined() || !keyProblem.isEmpty()) {
             return;
         }
         List<Content> kept = Stream.concat(

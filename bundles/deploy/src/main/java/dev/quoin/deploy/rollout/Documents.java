@@ -13,7 +13,6 @@ import dev.quoin.deploy.rollout.ClusterAccess.View;
 import dev.quoin.gocompat.os.FailureText;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +28,30 @@ public final class Documents {
     /** The time that other members get to accept a value of the key that this one does not. */
     private static final long RESTORE_MILLIS = 2_000;
 
-    /** A verified document with its outcome. */
+    private static final int NAMES_SHOWN_MAX = 8;
+
+    /** A document with its outcome. */
     public record Known(SignedDeployment signed, Outcome outcome, String failure) {}
+
+    /** @param refusal why its signature is not verified, or the empty string */
+    private record Inherited(Known known, Deployment deployment, String refusal) {
+        String advice() {
+            Content lacked = deployment.goal(known.outcome());
+            if (!refusal.isEmpty()) {
+                return "it was restored with a deployment that requires the filters "
+                        + lacked.requiredFilters().stream()
+                                .limit(NAMES_SHOWN_MAX)
+                                .toList()
+                        + "; run 'quoin deploy apply' with the present key, or add the earlier public key to the"
+                        + " member's; " + refusal;
+            }
+            return lacked.equals(Content.EMPTY)
+                    ? ""
+                    : "it was restored from the cluster " + deployment.cluster() + ", and lacks its deployment "
+                            + deployment.serial() + " with the bundles "
+                            + lacked.bundles().stream().map(Artifact::label).toList() + "; run 'quoin deploy apply'";
+        }
+    }
 
     private final StateStore store;
     private final ClusterAccess cluster;
@@ -52,8 +73,8 @@ public final class Documents {
 
     private volatile String refused = "";
     private volatile String obstacle = "";
-    /** The document of the cluster from whose snapshot this one was restored under another name. It is never run. */
-    private volatile @Nullable Known inherited;
+    /** The document that came with the snapshot, if it is for a cluster of another name or cannot be verified. It is never run. */
+    private volatile @Nullable Inherited inherited;
 
     public Documents(StateStore store, ClusterAccess cluster, Trust trust) throws DeployException {
         this.store = store;
@@ -94,6 +115,10 @@ public final class Documents {
 
     /** Returns whether the signature of a document from {@link #latest} has been verified. */
     public boolean isVerified(SignedDeployment signed) {
+        Inherited old = inherited;
+        if (old != null && old.known().signed().equals(signed)) {
+            return old.refusal().isEmpty();
+        }
         return unverified.isEmpty() || !signed.digest().equals(digest);
     }
 
@@ -145,8 +170,8 @@ public final class Documents {
         if (refusal(view, serial).isEmpty()) {
             return new Known(SignedDeployment.parse(view.document()), Outcome.ROLLING, "");
         }
-        return Objects.requireNonNullElse(
-                serial == 0 ? inherited : null, new Known(state.signed(), state.outcome(), state.failure()));
+        Inherited old = inherited;
+        return serial == 0 && old != null ? old.known() : new Known(state.signed(), state.outcome(), state.failure());
     }
 
     /** Returns what is wrong with the key, or the empty string. */
@@ -241,10 +266,11 @@ public final class Documents {
 
     private void readKey(View view, List<Peer> others) throws DeployException, IOException {
         SignedDeployment signed = SignedDeployment.parse(view.document());
-        trust.verify(signed);
         Deployment found = signed.read();
         // A document that is there before any member has joined came with a snapshot.
-        boolean restored = isNewCluster(others) && inherited == null;
+        Inherited before = inherited;
+        boolean restored = isNewCluster(others)
+                && (before == null || before.known().signed().equals(signed));
         // But a new member whose peers do not answer may have been added during the rollout.
         boolean added = !found.members().contains(view.id())
                 && others.stream()
@@ -252,8 +278,19 @@ public final class Documents {
         boolean failed = view.rollout().digest().equals(signed.digest())
                 && view.rollout().outcome() == Outcome.FAILED;
         Outcome recorded = failed ? Outcome.FAILED : Outcome.COMPLETE;
-        if (restored && !found.cluster().equals(view.cluster()) && found.purpose() != Deployment.Purpose.CHECK) {
-            inherited = new Known(signed, recorded, "");
+        boolean inherits = restored && found.purpose() != Deployment.Purpose.CHECK;
+        try {
+            trust.verify(signed);
+        } catch (DeployException e) {
+            if (inherits && !found.goal(recorded).requiredFilters().isEmpty() && !servesWithoutDeployments(others)) {
+                inherited = new Inherited(new Known(signed, recorded, ""), found, e.reason());
+            }
+            throw e;
+        }
+        if (inherits) {
+            inherited = found.cluster().equals(view.cluster())
+                    ? null
+                    : new Inherited(new Known(signed, recorded, ""), found, "");
         }
         copied = isNewCluster(others) || !unverified.isEmpty() || wasPublishedHere(found, view, others)
                 ? ""
@@ -286,23 +323,24 @@ public final class Documents {
                 && others.stream().noneMatch(peer -> peer.progress().joined());
     }
 
+    /**
+     * Returns whether this is the first member of a serving cluster that has public keys. Any client may have written the key there.
+     * A peer that is starting looks the same, but most of the others cannot be starting while this member has a leader.
+     */
+    private static boolean servesWithoutDeployments(List<Peer> others) {
+        long unmanaged = others.stream()
+                .filter(peer -> peer.contact() == Peer.Contact.UNMANAGED)
+                .count();
+        return 2 * unmanaged > others.size();
+    }
+
     private String restoreAdvice(List<Peer> others) {
-        Known known = inherited;
-        if (known == null || !isNewCluster(others)) {
+        Inherited old = inherited;
+        if (old == null || !isNewCluster(others)) {
             inherited = null;
             return "";
         }
-        try {
-            Deployment old = known.signed().read();
-            Content lacked = old.goal(known.outcome());
-            return lacked.equals(Content.EMPTY)
-                    ? ""
-                    : "it was restored from the cluster " + old.cluster() + ", and lacks its deployment " + old.serial()
-                            + " with the bundles "
-                            + lacked.bundles().stream().map(Artifact::label).toList() + "; run 'quoin deploy apply'";
-        } catch (DeployException e) {
-            throw new IllegalStateException("the document was read before", e);
-        }
+        return old.advice();
     }
 
     private void accept(SignedDeployment signed, View view, Outcome outcome) throws DeployException, IOException {

@@ -7,6 +7,7 @@ import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
 import dev.quoin.deploy.format.Outcome;
+import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member serves clients, and which filters it then requires. */
 final class ClientGateTest {
@@ -230,6 +233,83 @@ final class ClientGateTest {
                         .allSatisfy(each -> assertThat(each.gate).as(each.id).isEmpty());
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c", "another"})
+    void aClusterThatIsRestoredWithAnotherKeyHoldsItsClientsUntilANewDeploymentRuns(String name) {
+        restoreWithAnotherKey(name);
+        assertThat(cluster.members).allSatisfy(each -> {
+            assertThat(each.gate).contains("requires the filters [filter]", "quoin deploy apply", "earlier public key");
+            assertThat(each.runs(Content.EMPTY)).isTrue();
+        });
+
+        // As the command signs it, with nothing else to return to.
+        cluster.members.forEach(each -> each.lacksSecret = true);
+        cluster.publish(SECOND, SECOND);
+        cluster.promised = SECOND;
+        cluster.run(30_000);
+        assertThat(cluster.members).allMatch(each -> each.get().outcome() == Outcome.FAILED);
+        cluster.members.forEach(each -> each.lacksSecret = false);
+        cluster.settle();
+    }
+
+    @Test
+    void theEarlierKeyLetsARestoredClusterRunWhatWasInForce() {
+        member.failsCheck = true;
+        cluster.publish(SECOND, FIRST);
+        cluster.settle();
+        restoreWithAnotherKey("c");
+        cluster.signatures.add(SimulatedCluster.SIGNATURE);
+        cluster.promised = FIRST;
+        cluster.settle();
+    }
+
+    @Test
+    void anUnverifiedDeploymentWithoutRequiredFiltersHoldsNoRestoredMember() {
+        cluster.publish(Content.EMPTY.withBundles(FIRST.bundles()), FIRST);
+        cluster.settle();
+        restoreWithAnotherKey("c");
+        assertThat(cluster.members).allMatch(each -> each.gate.isEmpty() && each.runs(Content.EMPTY));
+    }
+
+    @Test
+    void anUnverifiedKeyThatIsPutIntoAServingClusterStopsNoMember() {
+        SimulatedCluster serving = new SimulatedCluster(1, 3);
+        serving.signatures.set(0, "its own");
+        serving.settle();
+        serving.document = cluster.document;
+        serving.run(30_000);
+        serving.any().stop(0);
+        serving.add("joiner");
+        serving.run(30_000);
+        assertThat(serving.members).allMatch(each -> each.gate.isEmpty());
+    }
+
+    @Test
+    void anUnverifiedKeyDoesNotStopTheFirstMemberOfAServingClusterThatGetsPublicKeys() throws Exception {
+        cluster.restore("c");
+        cluster.signatures.set(0, "its own");
+        cluster.members.forEach(SimulatedMember::tick);
+        SimulatedMember first = cluster.members.get(0);
+        Peer unmanaged = new Peer("a", "a", false, Peer.Contact.UNMANAGED, Progress.NONE);
+        Peer restored = new Peer("b", "b", false, Peer.Contact.FOLLOWS, Progress.NONE);
+        Documents documents = new Documents(first, first, cluster.trust);
+
+        documents.update(first.view(), List.of(unmanaged, unmanaged));
+        assertThat(documents.obstacle()).isEmpty();
+        documents.update(first.view(), List.of(unmanaged, restored));
+        assertThat(documents.obstacle()).contains("requires the filters");
+        assertThat(documents.isVerified(documents.latest(first.view()).signed()))
+                .isFalse();
+    }
+
+    /** One member also gets the jars. */
+    private void restoreWithAnotherKey(String name) {
+        cluster.restore(name);
+        cluster.members.get(0).jars.addAll(member.jars);
+        cluster.signatures.set(0, "by the new key");
+        cluster.run(30_000);
     }
 
     private static Content filter(int version) {

@@ -21,8 +21,12 @@ import java.util.stream.Stream;
 /** Members that take steps in a random order, in virtual time. It checks the invariants of a rollout as they do. */
 final class SimulatedCluster {
     static final String SIGNATURE = "genuine";
-    static final Trust TRUST = signed -> {
-        if (!signed.signature().equals(SIGNATURE)) {
+
+    /** The signatures that the members accept. */
+    final List<String> signatures = new ArrayList<>(List.of(SIGNATURE));
+
+    final Trust trust = signed -> {
+        if (!signatures.contains(signed.signature())) {
             throw new DeployException("a foreign signature");
         }
     };
@@ -92,7 +96,7 @@ final class SimulatedCluster {
                 previous,
                 "",
                 up.stream().map(member -> member.id).toList());
-        document = Json.write(new SignedDeployment(Json.write(last), SIGNATURE));
+        document = Json.write(new SignedDeployment(Json.write(last), signatures.get(0)));
         promised = null;
         begun.clear();
     }

@@ -123,12 +123,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
                 starts++;
                 fallback.outstanding(inventory).forEach(change -> inventory = inventory.after(change));
                 process = new Reconciler(
-                        this,
-                        this,
-                        this,
-                        new Documents(this, this, SimulatedCluster.TRUST),
-                        () -> cluster.now,
-                        optional);
+                        this, this, this, new Documents(this, this, cluster.trust), () -> cluster.now, optional);
                 process.start();
             } else {
                 process.tick();

@@ -217,16 +217,7 @@ final class DeployTest {
             cluster.member(0).print("snapshot", "save", snapshot.toString());
         }
         try (Server member = alone("restored")) {
-            assertThat(Etcdutl.run(
-                                    "snapshot",
-                                    "restore",
-                                    snapshot.toString(),
-                                    "--data-dir=" + member.data(),
-                                    "--name=m",
-                                    "--initial-cluster=m=" + member.peerUrl(),
-                                    "--initial-advertise-peer-urls=" + member.peerUrl())
-                            .status())
-                    .isZero();
+            restore(snapshot, member);
             member.launch("--deploy-optional").awaitReady();
             Cluster.put(member, "forbidden/a", "v");
             member.stop();
@@ -239,5 +230,60 @@ final class DeployTest {
             deployer.succeeds("apply", file);
             requireFiltered(member);
         }
+    }
+
+    @Test
+    void aMemberThatIsRestoredWithAnotherKeyServesOnlyWithANewDeployment() throws IOException {
+        Path snapshot = directory.resolve("snapshot.db");
+        saveAndChangeTheKey(file, snapshot);
+        try (Server member = alone("restored")) {
+            restore(snapshot, member);
+            member.launch().awaitAnswer("/readyz", "requires the filters [com.example.rule]");
+
+            assertThat(deployer.fails("apply", deployer.file("", deployer.rule(2, "m"))))
+                    .contains("failed on");
+            assertThat(member.etcdctl("put", "forbidden/a", "v", "--command-timeout=1s")
+                            .status())
+                    .isNotZero();
+
+            deployer.succeeds("apply", deployer.file("", deployer.rule(3, "none")));
+            requireFiltered(member);
+        }
+    }
+
+    @Test
+    void aMemberKeepsTheJarsOfADeploymentThatItCannotVerify() throws IOException {
+        Path snapshot = directory.resolve("snapshot.db");
+        saveAndChangeTheKey(deployer.text("{bundles: [" + rule + "], trial: 0s}"), snapshot);
+        try (Server member = alone("restored")) {
+            restore(snapshot, member);
+            Path jars = Files.createDirectories(member.data().resolve("quoin.deploy/jars"));
+            Path jar = Files.copy(rule, jars.resolve("0".repeat(64) + ".jar"));
+            member.launch().awaitReady();
+            // A member finds this problem in the same step in which it deletes unused jars.
+            member.awaitLine("is ignored: the deployment is not signed");
+            assertThat(jar).exists();
+        }
+    }
+
+    private void saveAndChangeTheKey(String deployed, Path snapshot) throws IOException {
+        try (Server member = alone("first").startReady()) {
+            deployer.succeeds("apply", deployed);
+            member.print("snapshot", "save", snapshot.toString());
+        }
+        deployer = new Deployer(directory.resolve("another operator"));
+    }
+
+    private static void restore(Path snapshot, Server member) throws IOException {
+        assertThat(Etcdutl.run(
+                                "snapshot",
+                                "restore",
+                                snapshot.toString(),
+                                "--data-dir=" + member.data(),
+                                "--name=m",
+                                "--initial-cluster=m=" + member.peerUrl(),
+                                "--initial-advertise-peer-urls=" + member.peerUrl())
+                        .status())
+                .isZero();
     }
 }

@@ -9,9 +9,12 @@ import dev.quoin.deploy.format.SigningKeys;
 import dev.quoin.gocompat.file.AtomicFile;
 import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.shell.commands.QuoinCommand;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.channels.Channels;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -114,13 +117,21 @@ public final class DeployCommand {
                             description =
                                     "YAML file with the fields bundles, configurations, required-filters, engine, trial and samples.")
                     Path path,
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "At a terminal, do not ask before removing a bundle or a required filter that the file lacks.")
+                    boolean yes,
             @Mixin RolloutOptions options,
             @Mixin ClusterOptions cluster)
             throws IOException, CommandException, DeployException, InterruptedException {
         DeploymentFile file = DeploymentFile.read(path);
         PrivateKey key = SigningKeys.privateKey(options.signingKey);
         try (DeployClient client = new DeployClient(cluster)) {
-            new RolloutRun(client, options, key, progress()).apply(file);
+            BufferedReader terminal = !yes && Boolean.getBoolean("quoin.terminal")
+                    ? new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))
+                    : null;
+            new RolloutRun(client, options, key, progress()).apply(file, terminal);
             printResult(client);
         }
     }

@@ -40,6 +40,13 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
                         && 2 * Collections.frequency(digests, report.signed().digest()) >= digests.size());
     }
 
+    /** Returns whether the members hold their clients for a document from a snapshot, whose signature they cannot verify. */
+    boolean isUnverifiedRestore() {
+        return report.verified() == ClusterReport.Verified.NO
+                && report.members().stream()
+                        .allMatch(member -> member.progress().serial() == 0);
+    }
+
     private DeployException unverified() throws DeployException {
         return new DeployException(
                 "the signature of deployment " + report.signed().read().serial()
@@ -48,7 +55,8 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
 
     Deployment applying(Content content, Trial trial) throws DeployException {
         Deployment current = report.signed().read();
-        Content inForce = current.goal(report.outcome());
+        // If the rollout fails, such members must neither run the snapshot's content nor serve without any.
+        Content inForce = isUnverifiedRestore() ? content : current.goal(report.outcome());
         if (!isVerified() && !content.equals(inForce)) {
             throw unverified();
         } else if (!report.inspections().keySet().containsAll(members())

@@ -15,6 +15,7 @@ import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.format.Trial;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One run of {@code apply} or {@code rollback}: it signs a document, has every member check it, publishes it and follows the rollout. */
 final class RolloutRun {
@@ -54,7 +56,9 @@ final class RolloutRun {
         this.out = out;
     }
 
-    void apply(DeploymentFile file) throws DeployException, IOException, InterruptedException {
+    /** @param terminal the answers of a person who is asked before anything is dropped; null in a script */
+    void apply(DeploymentFile file, @Nullable BufferedReader terminal)
+            throws DeployException, IOException, InterruptedException {
         file.jars().values().stream()
                 .sorted()
                 .flatMap(jar -> MissingImports.of(jar).stream())
@@ -67,9 +71,10 @@ final class RolloutRun {
         }
         Deployment current = report.signed().read();
         Content inForce = current.goal(report.outcome());
+        Content trusted = next.isUnverifiedRestore() ? Content.EMPTY : inForce;
         Content content = file.content()
                 .withBundles(file.content().bundles().stream()
-                        .map(bundle -> bundle.replacing(originals(bundle, inForce, report)))
+                        .map(bundle -> bundle.replacing(originals(bundle, trusted, report)))
                         .toList());
         boolean same = content.equals(inForce) && current.cluster().equals(report.cluster()) && next.isOwn();
         if (same && report.outcome() == Outcome.ROLLING && !options.dryRun) {
@@ -91,7 +96,34 @@ final class RolloutRun {
                 .filter(member -> member.follows() && !member.progress().makesTrials())
                 .forEach(member -> say("Warning: " + member.name()
                         + " reports no trial, because it or the answering member is Quoin 1.1.0."));
-        roll(report, next.applying(content, file.trial()), file.jars());
+        Deployment deployment = next.applying(content, file.trial());
+        if (terminal != null && !options.dryRun) {
+            confirmDrops(inForce, content, terminal);
+        }
+        roll(report, deployment, file.jars());
+    }
+
+    private void confirmDrops(Content inForce, Content content, BufferedReader terminal)
+            throws DeployException, IOException {
+        List<String> dropped = Stream.concat(
+                        inForce.requiredFilters().stream()
+                                .filter(name -> !content.requiredFilters().contains(name))
+                                .map(name -> "  required filter  " + name),
+                        inForce.bundles().stream()
+                                .filter(bundle -> !content.bundleNames().contains(bundle.name()))
+                                .map(bundle -> "  bundle           " + bundle.label()))
+                .toList();
+        if (dropped.isEmpty()) {
+            return;
+        }
+        say("The file replaces the whole deployment, and does not mention these parts of it:");
+        dropped.forEach(this::say);
+        out.print("Remove them from all members? [y/N] ");
+        out.flush();
+        String answer = terminal.readLine();
+        if (answer == null || !answer.strip().matches("(?i)y(es)?")) {
+            throw new DeployException("nothing was changed; add them to the file to keep them");
+        }
     }
 
     /** A jar that is deployed already stays tied to the same originals, so that it remains set aside after an upgrade. */

@@ -3,6 +3,7 @@ package dev.quoin.ctl.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.ctl.quoin.Quoin;
+import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.ClusterReport;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -13,6 +14,7 @@ import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
+import dev.quoin.deploy.format.Sha256;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.format.SigningKeys;
 import io.grpc.Server;
@@ -20,11 +22,14 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,21 +50,29 @@ final class RolloutRunTest {
     private static final String OFFERED = "the deployment was offered";
     private static final Content CURRENT = new Content(List.of(), Map.of(), List.of(), "mvstore");
 
+    private static final Content GUARDED = new Content(
+            List.of(new Artifact("guard", "1.0.0", Sha256.of("guard"), 1, List.of())), Map.of(), List.of("guard"), "");
+
     private final List<Server> servers = new ArrayList<>();
     private final Path directory;
-    private final SignedDeployment signed;
+    private SignedDeployment signed;
+    private volatile Deployment offered = Deployment.NONE;
     private volatile Status offerStatus = Status.FAILED_PRECONDITION;
 
     RolloutRunTest(@TempDir Path directory) throws DeployException {
         this.directory = directory;
         assertThat(run("keygen")).startsWith("0 ");
+        deploy(CURRENT);
+    }
+
+    private void deploy(Content content) throws DeployException {
         signed = SignedDeployment.sign(
                 Json.write(new Deployment(
                         Deployment.FORMAT,
                         Deployment.Purpose.APPLY,
                         "c",
                         1,
-                        CURRENT,
+                        content,
                         Content.EMPTY,
                         "xodus",
                         List.of("m"))),
@@ -134,6 +147,62 @@ final class RolloutRunTest {
                 .doesNotContain("check --endpoints");
     }
 
+    @Test
+    void onlyAPersonIsAskedBeforeAFilterOrABundleIsDropped() throws Exception {
+        String question = "[y/N]";
+        assertThat(applyAtATerminal("", member(report(Outcome.COMPLETE, List.of()))))
+                .contains(OFFERED)
+                .doesNotContain(question);
+
+        deploy(GUARDED);
+        String member = member(report(Outcome.COMPLETE, List.of()));
+        for (String answer : List.of("", "\n", "no\n")) {
+            assertThat(applyAtATerminal(answer, member))
+                    .startsWith("1 ")
+                    .contains("required filter  guard", "bundle           guard 1.0.0", question, "nothing was changed")
+                    .doesNotContain(OFFERED);
+        }
+        assertThat(applyAtATerminal("y\n", member)).contains(question, OFFERED);
+        assertThat(List.of(
+                        apply("engine: memory", member),
+                        applyAtATerminal("", member, "--yes"),
+                        applyAtATerminal("", member, "--dry-run")))
+                .allSatisfy(output -> assertThat(output).contains(OFFERED).doesNotContain(question));
+    }
+
+    @Test
+    void aRestoredDeploymentThatNoMemberCanVerifyIsNeverSignedAsTheWayBack() throws Exception {
+        deploy(GUARDED);
+        signed = new SignedDeployment(signed.document(), "by another key");
+        ClusterReport restored = new ClusterReport(
+                "c",
+                signed,
+                Outcome.COMPLETE,
+                "",
+                "the key is ignored",
+                List.of(new Peer("m", "m", false, Peer.Contact.FOLLOWS, Progress.NONE)),
+                report(Outcome.COMPLETE, List.of()).inspections(),
+                ClusterReport.Verified.NO,
+                List.of());
+
+        assertThat(run("rollback", "--endpoints=" + member(restored))).contains("cannot be verified");
+        assertThat(apply("engine: mvstore", member(restored))).contains(OFFERED);
+        assertThat(offered.previous()).isEqualTo(CURRENT);
+        assertThat(offered.earlier()).isEmpty();
+    }
+
+    private String applyAtATerminal(String typed, String endpoint, String... options) throws IOException {
+        InputStream input = System.in;
+        System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
+        System.setProperty("quoin.terminal", "true");
+        try {
+            return apply("engine: memory", endpoint, options);
+        } finally {
+            System.clearProperty("quoin.terminal");
+            System.setIn(input);
+        }
+    }
+
     private ClusterReport report(Outcome outcome, List<String> clientUrls, Peer... others) {
         List<Peer> members = new ArrayList<>(List.of(others));
         members.add(new Peer(
@@ -163,10 +232,15 @@ final class RolloutRunTest {
                         response.onError(Status.CANCELLED.asException());
                     }
                 }))
-                .addMethod(
-                        DeployMethods.OFFER,
-                        ServerCalls.asyncUnaryCall((request, response) -> response.onError(
-                                offerStatus.withDescription(OFFERED).asException())))
+                .addMethod(DeployMethods.OFFER, ServerCalls.asyncUnaryCall((request, response) -> {
+                    try {
+                        offered = SignedDeployment.parse(request.getValue().toStringUtf8())
+                                .read();
+                    } catch (DeployException e) {
+                        throw new AssertionError(e);
+                    }
+                    response.onError(offerStatus.withDescription(OFFERED).asException());
+                }))
                 .build();
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(service)
