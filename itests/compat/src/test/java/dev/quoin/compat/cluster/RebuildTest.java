@@ -116,6 +116,14 @@ class RebuildTest {
     private void hasLostItsLog(Cluster cluster, Server wrong) throws IOException {
         String id = Long.toHexString(
                 Cluster.entry(wrong, cluster.members().get(0)).orElseThrow().getID());
+        Output mistyped = Etcdutl.run(
+                "rebuild",
+                "--data-dir=" + wrong.data() + "-mistyped",
+                "--endpoints=" + cluster.endpoints(),
+                "--member=" + wrong.name());
+        assertThat(mistyped.status()).isEqualTo(1);
+        assertThat(mistyped.text()).contains("is running, so its log is not lost");
+
         wrong.kill();
         wrong.wipe();
         String[] command = {"rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints()};

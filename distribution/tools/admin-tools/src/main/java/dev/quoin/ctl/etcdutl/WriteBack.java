@@ -162,7 +162,11 @@ final class WriteBack {
         if (disk.exists(old)
                 && Files.size(old) > 0
                 && (!disk.exists(replacement) || Files.mismatch(old, replacement) >= 0)) {
-            disk.rename(old, snap.resolve(DATABASE + SET_ASIDE));
+            Path aside = snap.resolve(DATABASE + SET_ASIDE);
+            for (int number = 2; disk.exists(aside); number++) {
+                aside = snap.resolve(DATABASE + "." + number + SET_ASIDE);
+            }
+            disk.rename(old, aside);
         }
     }
 
@@ -183,8 +187,34 @@ final class WriteBack {
             throw new CommandException("found neither a Quoin backend nor an etcd database in " + snap
                     + ": start the member once to rebuild its backend");
         }
+        // An etcd that was started here by mistake leaves a database too.
+        long checkpointed = newestCheckpointIndex();
+        if (checkpointed > 0 && indexOf(snap.resolve(DATABASE)) < checkpointed) {
+            throw new CommandException("etcd's database in " + snap + " is older than Quoin's checkpoint; nothing was"
+                    + " changed. Move the file db away, and start the member once to rebuild its backend");
+        }
         removeLeftovers();
         return "This directory is already in etcd's format.";
+    }
+
+    private long newestCheckpointIndex() throws IOException {
+        // The name of the first checkpoint does not tell its index.
+        long newest = indexOf(member.checkpoint(0));
+        for (String name : disk.list(snap)) {
+            if (StoredState.isCheckpoint(name)) {
+                newest = Math.max(newest, Long.parseUnsignedLong(name.substring(0, name.indexOf('.')), 16));
+            }
+        }
+        return newest;
+    }
+
+    private long indexOf(Path database) throws IOException {
+        if (!disk.exists(database) || Files.size(database) == 0) {
+            return 0;
+        }
+        try (BackendSnapshot stored = images.read(database)) {
+            return CurrentCopy.index(stored);
+        }
     }
 
     private void removeLeftovers() throws IOException {

@@ -47,6 +47,11 @@ final class Replacement {
             throw new CommandException("stop the member first: it must be replaced by a new one");
         }
         Member lost = lost(cluster);
+        // A mistyped directory has no log either, and shows no lock of the member that runs elsewhere.
+        if (cluster.source(lost) != null) {
+            throw new CommandException("member " + lost.getName() + " is running, so its log is not lost; nothing was"
+                    + " changed. Check --member, --data-dir and --wal-dir, or stop the member to replace it");
+        }
         Source through = cluster.sources(lost.getID()).stream()
                 .filter(source -> source.status().getLeader() != 0)
                 .findFirst()

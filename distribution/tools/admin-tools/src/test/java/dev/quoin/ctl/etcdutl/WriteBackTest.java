@@ -130,6 +130,30 @@ class WriteBackTest {
     }
 
     @Test
+    void aDatabaseThatWasSetAsideIsNotReplacedByTheNext() throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        Path first = Files.writeString(member.resolve("snap/db.set-aside"), "the first");
+        writeImage(member.resolve("snap/db"), 0, "etcd's");
+        byte[] second = Files.readAllBytes(member.resolve("snap/db"));
+        assertThat(run(member, disk)).isTrue();
+        assertThat(first).hasContent("the first");
+        assertThat(member.resolve("snap/db.2.set-aside")).hasBinaryContent(second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0000000000000000", "0000000000000001"})
+    void anEmptyDatabaseIsNoEvidenceThatTheCheckpointsAreLeftovers(String name) throws Exception {
+        Path member = root.resolve("member");
+        writeLog(member);
+        Path checkpoint = member.resolve("snap/" + name + ".checkpoint");
+        writeImage(checkpoint, 1, "in no entry");
+        writeImage(member.resolve("snap/db"), 0, "etcd's");
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("is older than Quoin's checkpoint");
+        assertThat(checkpoint).exists();
+    }
+
+    @Test
     void aMemberThatIsImportingCountsAsRunning() throws Exception {
         Path member = root.resolve("member");
         write(member);
