@@ -44,22 +44,29 @@ class AvailabilityConfiguration {
     AvailabilityMonitor quoinAvailabilityMonitor(
             ApplicationEventPublisher publisher,
             QuoinProperties properties,
+            ObjectProvider<ClientSettings> settings,
             ObjectProvider<LocalMembers> members,
             ObjectProvider<Client> clients) {
         if (!properties.readiness().enabled()) {
             return new AvailabilityMonitor(publisher, Optional::empty);
         }
-        UnpublishedNames names = UnpublishedNames.of(properties);
+        if (properties.members().isEmpty()) {
+            // The application may run a member only for others, and have no credentials of its own.
+            Contacts contacts = new Contacts(properties.member(), settings::getObject);
+            LeaderWait wait = new LeaderWait(
+                    problem -> contacts.of(problem, members.getObject().clientUrls()), System::nanoTime);
+            return new AvailabilityMonitor(publisher, () -> {
+                LocalMembers local = members.getObject();
+                Optional<String> problem = Checks.firstProblem(local.checkReadiness());
+                return local.hasStopped() ? problem : wait.next(problem);
+            });
+        }
         return new AvailabilityMonitor(publisher, () -> {
             List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
             members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
-            // Without the list, an application may run a member only for others, and have no credentials of its own.
-            if (!properties.members().isEmpty()) {
-                // NOSPACE leaves all copies ready: they serve reads, and the deletions that end it.
-                clients.ifUnique(
-                        client -> checks.addAll(List.of(Checks.read(client), Checks.alarms(client, "CORRUPT"))));
-            }
-            return names.unlessExcused(Checks.firstProblem(checks));
+            // NOSPACE leaves all copies ready: they serve reads, and the deletions that end it.
+            clients.ifUnique(client -> checks.addAll(List.of(Checks.read(client), Checks.alarms(client, "CORRUPT"))));
+            return Checks.firstProblem(checks);
         });
     }
 

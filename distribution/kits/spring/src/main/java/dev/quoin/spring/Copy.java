@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Condition;
@@ -42,8 +44,11 @@ record Copy(MemberList list, String name) {
     /** Returns empty without a list. It reads the environment, because conditions run before the properties are bound. */
     static Optional<Copy> of(Environment environment) {
         Binder binder = Binder.get(environment);
-        String text = String.join(
-                ",", binder.bind("quoin.members", Bindable.listOf(String.class)).orElse(List.of()));
+        BindResult<List<String>> entries = binder.bind("quoin.members", Bindable.listOf(String.class));
+        if (!entries.isBound()) {
+            return Optional.empty();
+        }
+        String text = String.join(",", entries.get());
         MemberList list;
         try {
             list = MemberList.parse(text);
@@ -51,7 +56,8 @@ record Copy(MemberList list, String name) {
             throw Property.invalid("members", text, String.valueOf(e.getMessage()));
         }
         if (list.isEmpty()) {
-            return Optional.empty();
+            // Each copy without data would otherwise become a cluster of its own.
+            throw Property.invalid("members", text, "it is set, but empty; list the members, or remove the property");
         }
         String name = binder.bind("quoin.member.name", String.class).orElse("").strip();
         if (name.contains("${")) {
@@ -97,7 +103,7 @@ record Copy(MemberList list, String name) {
         }
         if (member != null) {
             refuseOtherSources(member);
-            refuseUnusedBundles(member, properties.ssl());
+            refuseUnusedBundle(member, properties);
         }
         if (!isListed()) {
             refuseSimilarName();
@@ -129,17 +135,14 @@ record Copy(MemberList list, String name) {
         });
     }
 
-    private void refuseUnusedBundles(QuoinProperties.Member member, QuoinProperties.Ssl client) {
-        if (list.peerUrls().values().stream().anyMatch(url -> url.startsWith("https:"))) {
-            return;
-        }
-        if (member.peerSsl().hasBundle()) {
+    /** On the way to TLS, all copies have the bundle and https endpoints before the members have TLS. */
+    private void refuseUnusedBundle(QuoinProperties.Member member, QuoinProperties properties) {
+        boolean used = member.hasCertificate()
+                || Stream.concat(list.peerUrls().values().stream(), properties.endpoints().stream())
+                        .anyMatch(url -> url.startsWith("https:"));
+        if (isListed() && properties.ssl().hasBundle() && !used) {
             throw Property.invalid(
-                    "members", list.peerUrls(), "with quoin.member.peer-ssl.bundle the URLs must begin with https");
-        }
-        if (isListed() && client.hasBundle() && !member.hasCertificate()) {
-            throw Property.invalid(
-                    "ssl.bundle", client.bundle(), "the member has no TLS; set quoin.member.ssl.bundle too");
+                    "ssl.bundle", properties.ssl().bundle(), "the member has no TLS; set quoin.member.ssl.bundle too");
         }
     }
 
@@ -165,7 +168,7 @@ record Copy(MemberList list, String name) {
                     name,
                     "quoin.members lists only " + list.peerUrls().keySet() + ", but " + directory
                             + " holds a member's data. Correct the name or the list. To make this copy a client,"
-                            + " remove its member from the cluster, and then delete that directory");
+                            + " update the listed copies first, and delete that directory once the cluster has removed this member");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.spring;
 
 import dev.quoin.embedded.EmbeddedMember;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
 
 /** The application's member beans, usually one. Its methods name no type of quoin-embedded, which their callers may lack. */
 final class LocalMembers {
-    private static final String SILENT = "the embedded member has not answered within " + Checks.TIMEOUT_SECONDS
+    static final String SILENT = "the embedded member has not answered within " + Checks.TIMEOUT_SECONDS
             + " s; check that a majority of its cluster runs and can be reached";
 
     private final List<EmbeddedMember> members;
@@ -24,6 +25,18 @@ final class LocalMembers {
                 .map(member -> member.checkReadiness()
                         .completeOnTimeout(Optional.of(SILENT), Checks.TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .toList();
+    }
+
+    List<String> clientUrls() {
+        return members.stream()
+                .flatMap(member -> member.clientUrls().stream())
+                .map(URI::toString)
+                .toList();
+    }
+
+    /** Returns whether a member has failed or was closed. */
+    boolean hasStopped() {
+        return members.stream().anyMatch(member -> member.failure().isDone());
     }
 
     /** Calls the listener when a member fails, or at once if one has. */

@@ -1,5 +1,7 @@
 package dev.quoin.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.embedded.EmbeddedMember;
 import dev.quoin.embedded.MemberBuilder;
 import java.nio.file.Path;
@@ -10,10 +12,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Applies the properties {@code quoin.member.*}. */
 record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Supplier<SslBundles> bundles) {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberSettings.class);
+
     /** The words by which the member's errors refer to each property. */
     private static final Map<String, String> MENTIONS = Map.of(
             "name", "--name|local name",
@@ -49,8 +55,7 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
         Property.apply("member.join", member.join(), urls -> builder.join(urls.toArray(String[]::new)));
         Property.apply("member.heap", member.heap(), heap -> builder.heapBytes(heap.toBytes()));
         builder.features(member.features().toArray(String[]::new));
-        requireHttps("member.client-urls", member.clientUrls(), member.ssl());
-        requireHttps("member.peer-urls", member.peerUrls(), member.peerSsl());
+        checkSchemes();
         Path files = data.resolve("fixtures");
         Property.apply(
                 "member.ssl.bundle",
@@ -65,11 +70,24 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
         return builder;
     }
 
-    private void requireHttps(String name, List<String> urls, QuoinProperties.Ssl ssl) {
-        boolean fromList = copy.isPresent() && urls.isEmpty();
-        if (ssl.hasBundle() && !fromList && urls.stream().noneMatch(url -> url.startsWith("https:"))) {
-            throw Property.invalid(name, urls, "a port with an SSL bundle needs an https URL");
+    /** A member needs the peers' bundle before its own URL is https, to connect to those that change first. */
+    private void checkSchemes() {
+        boolean clientsFromList = copy.isPresent() && member.clientUrls().isEmpty();
+        if (member.ssl().hasBundle() && !clientsFromList && !hasHttps(member.clientUrls())) {
+            throw Property.invalid(
+                    "member.client-urls", member.clientUrls(), "a port with an SSL bundle needs an https URL");
         }
+        List<String> peerUrls = copy.filter(listed -> member.peerUrls().isEmpty())
+                .map(listed -> List.of(requireNonNull(listed.list().peerUrls().get(listed.name()))))
+                .orElse(member.peerUrls());
+        if (member.peerSsl().hasBundle() && !hasHttps(peerUrls)) {
+            LOG.warn(
+                    "the member's peer port has no TLS; once all members have quoin.member.peer-ssl.bundle, change their peer URLs to https");
+        }
+    }
+
+    private static boolean hasHttps(List<String> urls) {
+        return urls.stream().anyMatch(url -> url.startsWith("https:"));
     }
 
     /** Adds to a member's error, which speaks of flags, the properties that set them. It shows no value, since a flag may be a secret. */

@@ -54,8 +54,13 @@ public final class QuoinAutoConfiguration {
         List<String> endpoints = properties.endpoints().isEmpty()
                 ? copy.map(client -> client.clientUrls(tls)).orElse(List.of("localhost:2379"))
                 : properties.endpoints();
-        if (properties.ssl().hasBundle() && endpoints.stream().anyMatch(url -> url.startsWith("http:"))) {
-            throw Property.invalid("endpoints", endpoints, "with quoin.ssl.bundle the URLs must begin with https");
+        // While the members change to TLS, a client lists each of them with both schemes.
+        if (properties.ssl().hasBundle()
+                && endpoints.stream().anyMatch(url -> !endpoints.contains(url.replaceFirst("^http:", "https:")))) {
+            throw Property.invalid(
+                    "endpoints",
+                    endpoints,
+                    "with quoin.ssl.bundle the URLs must begin with https; while the members change to TLS, list each with both http and https");
         }
         ClientBuilder builder = Client.builder();
         Property.apply("endpoints", endpoints, urls -> builder.endpoints(urls));

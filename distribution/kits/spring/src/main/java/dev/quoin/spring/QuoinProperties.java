@@ -14,7 +14,7 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties {@code quoin.*}.
  *
- * @param members Members of the application's own cluster, each as name=peerURL. A copy whose name is not listed is only a client.
+ * @param members Members of the application's own cluster, each as name=peerURL. A copy whose name is not listed is only a client. It must not be empty.
  * @param endpoints Client URLs of a remote cluster, for a copy without a member. The default is those of quoin.members, or else http://localhost:2379.
  * @param username User with which the client logs in.
  * @param password Password of the user.
@@ -84,7 +84,7 @@ record QuoinProperties(
      * @param heap The member's share of the heap. The default is a quarter.
      * @param features Features to install, in place of the feature quoin.
      * @param flags Further flags of etcd, by their names without the leading dashes.
-     * @param startTimeout How long the application's start waits for the member to be ready. It then continues, but is not ready before the member is.
+     * @param startTimeout How long the application's start waits for the member to be ready. It then continues, and its readiness state follows the member.
      */
     record Member(
             @DefaultValue("true") boolean enabled,

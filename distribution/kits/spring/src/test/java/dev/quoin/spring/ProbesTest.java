@@ -9,6 +9,7 @@ import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAF
 
 import dev.quoin.client.Client;
 import dev.quoin.embedded.EmbeddedMember;
+import dev.quoin.embedded.MemberBuilder;
 import dev.quoin.embedded.MemberException;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.LoopbackCertificate;
@@ -17,6 +18,7 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import dev.quoin.spring.LeaderWait.Contact;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +53,7 @@ import org.springframework.context.event.EventListener;
 /** Liveness, readiness and health of whole applications, since it is {@code SpringApplication} that declares them live and ready. */
 @Tag("ci")
 class ProbesTest {
-    private static final String FEATURES = "quoin.member.features=storage-memory,api-v3";
+    private static final String FEATURES = "quoin.member.features=storage-memory,api-v3,cluster,discovery";
 
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
@@ -108,6 +111,50 @@ class ProbesTest {
         ApplicationContext copy =
                 start(unlisted().properties("quoin.member.join=" + url(), "quoin.member.start-timeout=0"));
         assertStates(copy, CORRECT, REFUSING_TRAFFIC);
+        await(copy, REFUSING_TRAFFIC);
+    }
+
+    @Test
+    void aJoiningMemberIsAnsweredOnlyByAClusterThatHasALeaderAndReachesIt() {
+        String cluster = url();
+        ConfigurableApplicationContext joining =
+                start(unlisted().properties("quoin.member.join=" + cluster, "quoin.member.start-timeout=0"));
+        awaitContact(joining, "looking for its cluster", Contact.NO_LEADER);
+        try (EmbeddedMember first = member("first").clientUrls(cluster).start()) {
+            first.ready().join();
+            Contacts contacts = contacts(joining);
+            assertThat(contacts.of(LocalMembers.SILENT, List.of())).isEqualTo(Contact.ANSWERED);
+            joining.getBean(EmbeddedMember.class).ready().join();
+            await(joining, ACCEPTING_TRAFFIC);
+            try (EmbeddedMember hidden = member("hidden")
+                    .flags("--initial-advertise-peer-urls=" + url())
+                    .join(cluster)
+                    .start()) {
+                awaitContact(withOwn(hidden), "its promotion", Contact.UNREACHABLE);
+            }
+        }
+        awaitContact(joining, LocalMembers.SILENT, Contact.NO_LEADER);
+        await(joining, ACCEPTING_TRAFFIC);
+        assertThat(health(joining).getStatus()).isEqualTo(Status.DOWN);
+    }
+
+    @Test
+    void anApplicationsOwnMemberThatWaitsForTheOtherFoundersHasNoLeader() {
+        try (EmbeddedMember member = firstOfThree()) {
+            awaitContact(withOwn(member), "waiting for a leader", Contact.NO_LEADER);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theFirstCopyBecomesReadyWithoutAListSoThatTheOthersAreStarted() {
+        ApplicationContext copy;
+        try (EmbeddedMember member = firstOfThree()) {
+            copy = withOwn(member);
+            assertStates(copy, CORRECT, REFUSING_TRAFFIC);
+            await(copy, ACCEPTING_TRAFFIC);
+            assertDown(copy, "waiting for a leader");
+        }
         await(copy, REFUSING_TRAFFIC);
     }
 
@@ -210,6 +257,43 @@ class ProbesTest {
                 "quoin.member.data-directory=" + directory.resolve("data"),
                 "quoin.member.client-urls=" + url(),
                 "quoin.member.peer-urls=" + url());
+    }
+
+    private MemberBuilder member(String name) {
+        return EmbeddedMember.builder()
+                .name(name)
+                .dataDirectory(directory.resolve(name))
+                .features("storage-memory", "api-v3", "cluster", "discovery")
+                .clientUrls(url())
+                .peerUrls(url());
+    }
+
+    private EmbeddedMember firstOfThree() {
+        String own = url();
+        return member("a")
+                .peerUrls(own)
+                .initialCluster("a=" + own + ",b=" + url() + ",c=" + url())
+                .start();
+    }
+
+    private ApplicationContext withOwn(EmbeddedMember member) {
+        return start(
+                application().initializers(context -> context.getBeanFactory().registerSingleton("member", member)));
+    }
+
+    private static Contacts contacts(ApplicationContext copy) {
+        return new Contacts(copy.getBean(QuoinProperties.class).member(), () -> copy.getBean(ClientSettings.class));
+    }
+
+    /** Waits for a problem of a real member, whose words the starter must know. */
+    private static void awaitContact(ApplicationContext copy, String words, Contact contact) {
+        LocalMembers members = copy.getBean(LocalMembers.class);
+        AtomicReference<String> problem = new AtomicReference<>("");
+        Await.until(Await.LIMIT, () -> words + " in: " + problem, () -> {
+            problem.set(Checks.firstProblem(members.checkReadiness()).orElse(""));
+            return problem.toString().contains(words);
+        });
+        assertThat(contacts(copy).of(problem.toString(), members.clientUrls())).isEqualTo(contact);
     }
 
     private ConfigurableApplicationContext start(SpringApplicationBuilder application, String... arguments) {

@@ -58,6 +58,8 @@ class StarterTest {
             failover-timeout=-1s                              | quoin.failover-timeout
             token-file=DIR/none                               | quoin.token-file
             ssl.bundle=none                                   | quoin.ssl.bundle
+            members= member.data-directory=DIR                | set, but empty
+            members[0]= member.data-directory=DIR             | set, but empty
             lock.ttl=10ms                                     | quoin.lock.ttl
             member.name=a                                     | quoin.member.data-directory
             member.data-directory=DIR endpoints=127.0.0.1:1   | quoin.endpoints
@@ -84,7 +86,6 @@ class StarterTest {
             member.join=http://127.0.0.1:1                                 | quoin.member.join
             member.initial-cluster=a=http://127.0.0.1:2                    | quoin.member.initial-cluster
             member.flags.name=a                                            | quoin.member.flags.name
-            member.peer-ssl.bundle=peers                                   | must begin with https
             member.name=a ssl.bundle=clients                               | quoin.member.ssl.bundle
             member.name=a member.data-directory=DIR member.flags.force-new-cluster=true | quoin.member.flags.force-new-cluster
             """)
@@ -135,6 +136,19 @@ class StarterTest {
                         .hasSingleBean(Client.class)
                         .doesNotHaveBean("quoinLockRegistry")
                         .doesNotHaveBean("quoinHealthIndicator"));
+    }
+
+    @Test
+    @Tag("ci")
+    void aClientWithABundleTakesAnHttpEndpointOnlyBesideTheSameWithHttps() throws IOException {
+        ApplicationContextRunner secured =
+                runner.withPropertyValues(bundle("clients")).withPropertyValues("quoin.ssl.bundle=clients");
+        String plain = "quoin.endpoints=http://127.0.0.1:" + Ports.free();
+        secured.withPropertyValues(plain + ",https://127.0.0.1:" + Ports.free())
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("must begin with https"));
+        secured.withPropertyValues(plain + plain.replace("quoin.endpoints=http", ",https"))
+                .run(context ->
+                        assertThat(context.getBean(Client.class).endpoints()).hasSize(2));
     }
 
     @Test
