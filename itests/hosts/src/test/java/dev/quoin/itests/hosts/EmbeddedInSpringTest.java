@@ -2,7 +2,6 @@ package dev.quoin.itests.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
@@ -12,13 +11,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,17 +40,12 @@ final class EmbeddedInSpringTest {
             .map(number -> new Copy(number, Ports.free(), Ports.freeWithPortBelow()))
             .toList();
     private final Map<Copy, Program> running = new HashMap<>();
-    private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(4);
-
-    /** The copies that are called. A caller holds its copy's monitor during a request. */
-    private final Set<Copy> called = ConcurrentHashMap.newKeySet();
-
-    private final Queue<Long> numbers = new ConcurrentLinkedQueue<>();
-    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final CounterCallers callers =
+            new CounterCallers(copies.stream().map(copy -> copy.url("")).toList());
 
     @AfterEach
     void killCopies() {
-        callers.shutdownNow();
+        callers.close();
         running.values().forEach(Program::kill);
     }
 
@@ -83,9 +70,6 @@ final class EmbeddedInSpringTest {
                         .replaceFirst("<version>4[.0-9]+", "<version>3.5.16")
                         .replace("webmvc", "web"));
         boot3.maven("package");
-        for (Copy copy : copies) {
-            var unused = callers.scheduleWithFixedDelay(() -> count(copy), 0, 200, TimeUnit.MILLISECONDS);
-        }
         Copy first = copies.get(0);
         start(boot4, first);
         start(boot3, copies.get(1));
@@ -98,24 +82,17 @@ final class EmbeddedInSpringTest {
         start(boot3, copies.get(3));
         awaitCounting();
 
-        stopCalling(first);
+        callers.stopCalling(first.url(""));
         running.remove(first).kill();
         Program.output("rm", "-r", boot4.path("data/copy1"));
         start(boot4, first);
         awaitCounting();
 
-        copies.forEach(this::stopCalling);
-        long counter = Long.parseLong(Http.get(first.url("/counter")));
-        assertThat(numbers).doesNotHaveDuplicates().allMatch(number -> number <= counter);
-        assertThat(counter - numbers.size())
-                .as("numbers that went to failed requests: %s", failures)
-                .isBetween(0L, (long) failures.size());
+        callers.assertExact(first.url(""));
         assertThat(Http.send("POST", first.clientUrl() + "/v3/cluster/member/list", "{}")
                         .body()
                         .split("\"name\"", -1))
                 .hasSize(4);
-        System.out.println(
-                "The counter is " + counter + " after " + numbers.size() + " answers and these failures: " + failures);
 
         running.values().forEach(Program::stop);
         assertThat(running.get(first).wholeLog())
@@ -149,28 +126,8 @@ final class EmbeddedInSpringTest {
             program.awaitLine("Started CounterApplication");
             program.await("its health", () -> Http.succeeds(copy.url("/actuator/health/quoin")));
             program.await("its readiness", () -> Http.succeeds(copy.url("/actuator/health/readiness")));
-            called.add(copy);
+            callers.call(copy.url(""));
         });
-        int before = numbers.size();
-        Await.until(Await.LIMIT, () -> "more numbers: " + failures, () -> numbers.size() > before + 20);
-    }
-
-    private void count(Copy copy) {
-        synchronized (copy) {
-            try {
-                if (called.contains(copy)) {
-                    numbers.add(Long.parseLong(
-                            Http.send("POST", copy.url("/counter"), "").body()));
-                }
-            } catch (IOException | NumberFormatException e) {
-                failures.add(e.toString());
-            }
-        }
-    }
-
-    private void stopCalling(Copy copy) {
-        synchronized (copy) {
-            called.remove(copy);
-        }
+        callers.awaitAnswers();
     }
 }
