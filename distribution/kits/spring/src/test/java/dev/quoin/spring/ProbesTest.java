@@ -115,6 +115,7 @@ class ProbesTest {
     }
 
     @Test
+    @Tag("long")
     void aJoiningMemberIsAnsweredOnlyByAClusterThatHasALeaderAndReachesIt() {
         String cluster = url();
         ConfigurableApplicationContext joining =
