@@ -45,7 +45,7 @@
       <groupId>dev.quoin</groupId>
       <artifactId>gocompat</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

@@ -4,18 +4,19 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Keys in the bucket {@code meta}. */
 final class MetaKeys {
 
-    static final String CONSISTENT_INDEX = "consistent_index";
-    static final String TERM = "term";
-    static final String STORAGE_VERSION = "storageVersion";
+    static final String CONSISTENT_INDEX = StoreSchema.CONSISTENT_INDEX;
+    static final String TERM = StoreSchema.TERM;
+    static final String STORAGE_VERSION = StoreSchema.STORAGE_VERSION;
 
-    private static final String SCHEDULED_COMPACTION = "scheduledCompactRev";
-    private static final String FINISHED_COMPACTION = "finishedCompactRev";
+    private static final String SCHEDULED_COMPACTION = StoreSchema.SCHEDULED_COMPACTION;
+    private static final String FINISHED_COMPACTION = StoreSchema.FINISHED_COMPACTION;
 
     private MetaKeys() {}
 

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.gocompat.net.EtcdUrls;
@@ -69,7 +70,7 @@ final class InitialCluster {
 
     private boolean hasLog(Path dataDir) {
         String walDir = settings.text("wal-dir");
-        Path wal = walDir.isEmpty() ? dataDir.resolve("member").resolve("wal") : Path.of(walDir);
+        Path wal = walDir.isEmpty() ? dataDir.resolve(DataLayout.MEMBER).resolve(DataLayout.WAL) : Path.of(walDir);
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(wal, "*.wal")) {
             return segments.iterator().hasNext();
         } catch (IOException e) {

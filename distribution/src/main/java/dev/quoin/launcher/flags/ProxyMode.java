@@ -1,5 +1,6 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.settings.flags.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ public final class ProxyMode {
 
     public static boolean isProxy(Settings settings) throws Refusal {
         Path data = Path.of(settings.text("data-dir"));
-        boolean member = Files.isDirectory(data.resolve("member"));
+        boolean member = Files.isDirectory(data.resolve(DataLayout.MEMBER));
         boolean proxy = Files.isDirectory(data.resolve("proxy"));
         if (member && proxy) {
             throw new Refusal(

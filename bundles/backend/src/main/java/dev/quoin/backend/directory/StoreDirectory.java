@@ -9,6 +9,7 @@ import dev.quoin.api.env.DiskFile;
 import dev.quoin.backend.engine.Examination;
 import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.size.MeasuredBackend;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.errors.SafeCaller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,8 +26,8 @@ public final class StoreDirectory {
 
     private static final Logger log = LoggerFactory.getLogger(StoreDirectory.class);
 
-    public static final String FOLDER = "backend";
-    static final String MARKER = "active";
+    public static final String FOLDER = DataLayout.BACKEND;
+    static final String MARKER = DataLayout.BACKEND_MARKER;
     private static final String NEW_MARKER = "active.tmp";
     private static final String SCRATCH = "examination";
     private static final String STORE_NAME = ".+-[0-9]+";
@@ -47,7 +48,7 @@ public final class StoreDirectory {
     /** The directory in which a member will open its store; the default data directory is {@code <name>.etcd}. */
     public static StoreDirectory ofMember(Disk disk, String dataDirectory, String name) {
         String root = dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory;
-        return new StoreDirectory(disk, Path.of(root, "member", "snap"));
+        return new StoreDirectory(disk, Path.of(root, DataLayout.MEMBER, DataLayout.SNAP));
     }
 
     public Disk disk() {

@@ -3,6 +3,7 @@ package dev.quoin.backend.migration;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -11,8 +12,8 @@ import java.nio.charset.StandardCharsets;
  * copy them, and "compact, defrag, disarm" would not free the space.
  */
 final class PendingCompaction {
-    private static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] FINISHED = "finishedCompactRev".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] SCHEDULED = StoreSchema.SCHEDULED_COMPACTION.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] FINISHED = StoreSchema.FINISHED_COMPACTION.getBytes(StandardCharsets.UTF_8);
 
     private final StateStore store;
     private final long revision;

@@ -20,6 +20,28 @@ public final class DataLayout {
     /** The directory below {@link #MEMBER} that holds the snapshots, the backend and the files that follow. */
     public static final String SNAP = "snap";
 
+    /** The bbolt file of etcd. */
+    public static final String ETCD_DATABASE = "db";
+
+    /** The directory of the backend, on any engine. */
+    public static final String BACKEND = "backend";
+
+    /** The file in {@link #BACKEND} that names the store in use. */
+    public static final String BACKEND_MARKER = "active";
+
+    /** The end of a checkpoint's name, which begins with its index in 16 hexadecimal digits. */
+    public static final String CHECKPOINT_SUFFIX = ".checkpoint";
+
+    /** Matches the name of a checkpoint. */
+    public static final String CHECKPOINT_PATTERN = "[0-9a-f]{16}\\" + CHECKPOINT_SUFFIX;
+
+    /** Another member's database, which {@code etcdutl rebuild} has fetched. */
+    public static final String FETCHED_DATABASE = "rebuild.db";
+
+    /** What the member appends to the name of a {@link #FETCHED_DATABASE} that it cannot use. */
+    public static final String REFUSED_SUFFIX = ".refused";
+
+    public static final String KEPT_INDEX = "index";
     public static final String STATE = "state";
     public static final String JOINED = "joined";
     public static final String NEW_ID = "new-id";

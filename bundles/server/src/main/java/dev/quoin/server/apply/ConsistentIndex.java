@@ -6,6 +6,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.raft.ConfState;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.server.membership.MembershipJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsistentIndex {
 
-    private static final byte[] INDEX_KEY = "consistent_index".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] TERM_KEY = "term".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] CONF_STATE_KEY = "confState".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] INDEX_KEY = StoreSchema.CONSISTENT_INDEX.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] TERM_KEY = StoreSchema.TERM.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] CONF_STATE_KEY = StoreSchema.CONF_STATE.getBytes(StandardCharsets.UTF_8);
 
     private final boolean withRaftState;
     private long index;

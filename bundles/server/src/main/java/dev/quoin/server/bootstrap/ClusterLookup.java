@@ -35,7 +35,7 @@ public final class ClusterLookup {
         this.peers = peers;
     }
 
-    /** @param why what needs the transport, for the error if it is not installed */
+    /** Returns the peer transport. If it is not installed, the error says {@code why} it is needed. */
     public static PeerTransports transports(MemberDependencies dependencies, String why) throws BootException {
         PeerTransports peers = dependencies.peers();
         if (peers == null) {

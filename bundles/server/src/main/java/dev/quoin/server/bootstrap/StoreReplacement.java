@@ -9,6 +9,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.server.access.policy.AbsentAuthStore;
@@ -231,7 +232,7 @@ final class StoreReplacement {
                     };
             throw new BootException(damage.getMessage() + help, damage);
         }
-        Path aside = Path.of(plan.file() + (fetched ? ".refused" : ".broken"));
+        Path aside = Path.of(plan.file() + (fetched ? DataLayout.REFUSED_SUFFIX : ".broken"));
         LOG.atError().setCause(damage).addKeyValue("path", aside).log("a database cannot be used, and is set aside");
         rename(plan.file(), aside);
     }

@@ -29,7 +29,7 @@ public record DataDirectory(Path root, Path wal, Path snap) {
 
     /** The bbolt file of an etcd that had this directory before. */
     public Path etcdDatabase() {
-        return snap.resolve("db");
+        return snap.resolve(DataLayout.ETCD_DATABASE);
     }
 
     /** Whether {@link #etcdDatabase} has content. etcd's {@code etcdctl backup --with-v3} leaves an empty one when it fails. */
@@ -44,7 +44,7 @@ public record DataDirectory(Path root, Path wal, Path snap) {
 
     /** Another member's database, which {@code etcdutl rebuild} has fetched. */
     public Path fetchedDatabase() {
-        return snap.resolve("rebuild.db");
+        return snap.resolve(DataLayout.FETCHED_DATABASE);
     }
 
     /** The file that an operator creates to have a member of {@code --members} continue alone, once. */
@@ -54,16 +54,16 @@ public record DataDirectory(Path root, Path wal, Path snap) {
 
     /** The directory of the backend, on any engine. */
     public Path backend() {
-        return snap.resolve("backend");
+        return snap.resolve(DataLayout.BACKEND);
     }
 
     /** The key index that a {@code KeptIndex} left. */
     public Path keptIndex() {
-        return snap.resolve("index");
+        return snap.resolve(DataLayout.KEPT_INDEX);
     }
 
     /** The checkpoint taken at an index. */
     public Path checkpoint(long index) {
-        return snap.resolve(String.format("%016x.checkpoint", index));
+        return snap.resolve(String.format("%016x", index) + DataLayout.CHECKPOINT_SUFFIX);
     }
 }

@@ -6,6 +6,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public final class VersionState {
     private static final Logger LOG = LoggerFactory.getLogger(VersionState.class);
     private static final byte[] CLUSTER_VERSION = "clusterVersion".getBytes(UTF_8);
     private static final byte[] DOWNGRADE = "downgrade".getBytes(UTF_8);
-    private static final byte[] STORAGE_VERSION = "storageVersion".getBytes(UTF_8);
+    private static final byte[] STORAGE_VERSION = StoreSchema.STORAGE_VERSION.getBytes(UTF_8);
 
     /** The schema of a database without a storage version. */
     private static final String UNVERSIONED_SCHEMA = "3.5.0";

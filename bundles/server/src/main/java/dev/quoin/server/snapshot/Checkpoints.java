@@ -7,6 +7,7 @@ import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.DigestChannel;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Checkpoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
-    private static final String SUFFIX = ".checkpoint";
+    private static final String SUFFIX = DataLayout.CHECKPOINT_SUFFIX;
     private static final String UNFINISHED = ".tmp";
     private static final int INDEX_DIGITS = 16;
     private static final int DIGEST_BYTES = 32;

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +20,7 @@ final class ServerLayoutTest {
     /** A package may use only the packages that follow it. The server's README lists them in the same order. */
     private static final List<String> ORDER = Stream.of(
                     "",
+                    ".offline",
                     ".status",
                     ".dispatch",
                     ".service.auth",
@@ -66,6 +69,16 @@ final class ServerLayoutTest {
                     .resideInAnyPackage(ORDER.subList(0, i).toArray(String[]::new))
                     .check(SERVER);
         }
+    }
+
+    @Test
+    void toolsAndKitsUseOnlyThePackageOffline() throws IOException {
+        Pattern internal = Pattern.compile("(?m)^import (static )?dev\\.quoin\\.server\\.(?!offline\\.)");
+        assertThat(SourceFile.all("main", path -> path.startsWith("distribution")))
+                .isNotEmpty()
+                .filteredOn(source -> internal.matcher(source.text()).find())
+                .map(SourceFile::name)
+                .isEmpty();
     }
 
     @Test

@@ -11,10 +11,11 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
-import dev.quoin.ctl.offline.NewCluster;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.server.offline.NewCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ final class BackupCommand extends OfflineCommand {
             LogContent log,
             @Nullable BackendSnapshot stored)
             throws IOException, CommandException {
-        NewCluster cluster = NewCluster.of(
+        NewCluster cluster = newCluster(
                 NAME, NAME + "=" + PEER_URL, PEER_URL, UUID.randomUUID().toString());
         EditedDatabase database = new EditedDatabase(stored);
         Optional<NewDirectory.Start> snapshot = Optional.empty();
@@ -121,14 +122,14 @@ final class BackupCommand extends OfflineCommand {
             database.clearMembers();
         }
         // The commit index is not synced, so the database may be ahead of it.
-        long applied = Schema.number(database, Schema.CONSISTENT_INDEX);
+        long applied = Schema.number(database, StoreSchema.CONSISTENT_INDEX);
         long base = StoppedMember.mark(start).index();
         long commit = Math.max(
                 log.hardState().commit(),
                 Math.max(base, Math.min(applied, base + log.entries().size())));
         if (!withV3) {
-            database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(commit));
-            database.putMeta(Schema.TERM, Schema.number(log.hardState().term()));
+            database.putMeta(StoreSchema.CONSISTENT_INDEX, Schema.number(commit));
+            database.putMeta(StoreSchema.TERM, Schema.number(log.hardState().term()));
         }
         List<Entry> entries = new ArrayList<>();
         for (Entry entry : log.entries()) {

@@ -4,8 +4,9 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.server.offline.CurrentCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds, opens and replaces a member's database without its WAL. */
 final class Databases {
-    private static final Path IN_DATA_DIRECTORY = Path.of("member", "snap", "db");
+    private static final Path IN_DATA_DIRECTORY = Path.of(DataLayout.MEMBER, DataLayout.SNAP, DataLayout.ETCD_DATABASE);
 
     private Databases() {}
 
     static boolean isQuoin(OfflineMember member) {
-        return member.disk().exists(member.backendDirectory().resolve("active"));
+        return member.disk().exists(member.backendDirectory().resolve(DataLayout.BACKEND_MARKER));
     }
 
     static Path etcdFile(OfflineMember member) {

@@ -10,8 +10,9 @@ import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.ctl.offline.ImageFile;
-import dev.quoin.ctl.offline.NewCluster;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.server.offline.NewCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -55,15 +56,15 @@ final class EditedDatabase implements BackendSnapshot {
     /** Forgets the members, present and removed. */
     void clearMembers() {
         cleared.addAll(List.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED));
-        deleteMeta(Schema.CONF_STATE);
+        deleteMeta(StoreSchema.CONF_STATE);
     }
 
     void replaceMembers(NewCluster cluster) throws IOException {
-        boolean hadConfState = !Schema.text(this, Schema.CONF_STATE).isEmpty();
+        boolean hadConfState = !Schema.text(this, StoreSchema.CONF_STATE).isEmpty();
         clearMembers();
         cluster.memberRecords().forEach((id, json) -> put(Bucket.MEMBERS, id.getBytes(UTF_8), json.getBytes(UTF_8)));
         if (hadConfState) {
-            putMeta(Schema.CONF_STATE, cluster.confStateJson().getBytes(UTF_8));
+            putMeta(StoreSchema.CONF_STATE, cluster.confStateJson().getBytes(UTF_8));
         }
     }
 

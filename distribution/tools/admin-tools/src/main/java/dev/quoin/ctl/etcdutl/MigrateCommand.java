@@ -6,6 +6,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -49,7 +50,7 @@ final class MigrateCommand extends OfflineCommand {
         }
         try (StoppedMember member = StoppedMember.open(directories.member())) {
             BackendSnapshot stored = member.database();
-            if (stored == null || (member.isQuoin() && Schema.number(stored, Schema.CONSISTENT_INDEX) == 0)) {
+            if (stored == null || (member.isQuoin() && Schema.number(stored, StoreSchema.CONSISTENT_INDEX) == 0)) {
                 err().println("There is no database to migrate: the WAL holds all data.");
                 return;
             }
@@ -63,9 +64,9 @@ final class MigrateCommand extends OfflineCommand {
             }
             EditedDatabase database = new EditedDatabase(stored);
             if (target.equals(OLDEST)) {
-                database.deleteMeta(Schema.STORAGE_VERSION);
+                database.deleteMeta(StoreSchema.STORAGE_VERSION);
             } else {
-                database.putMeta(Schema.STORAGE_VERSION, (target + ".0").getBytes(UTF_8));
+                database.putMeta(StoreSchema.STORAGE_VERSION, (target + ".0").getBytes(UTF_8));
             }
             member.commit(database, progress());
             err().println("updated storage version from " + current + " to " + target);
@@ -73,8 +74,8 @@ final class MigrateCommand extends OfflineCommand {
     }
 
     private static ClusterVersion storageVersion(BackendSnapshot database) throws IOException, CommandException {
-        String version = Schema.text(database, Schema.STORAGE_VERSION);
-        if (version.isEmpty() && Schema.number(database, Schema.TERM) == 0) {
+        String version = Schema.text(database, StoreSchema.STORAGE_VERSION);
+        if (version.isEmpty() && Schema.number(database, StoreSchema.TERM) == 0) {
             throw new CommandException("missing term information: the database was last written at version 3.4 or"
                     + " earlier; run the member with etcd 3.5 or with --compatibility-level=3.5 first");
         }

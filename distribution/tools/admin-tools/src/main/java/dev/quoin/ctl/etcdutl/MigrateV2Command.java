@@ -11,6 +11,7 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
@@ -72,16 +73,16 @@ final class MigrateV2Command extends OfflineCommand {
             }
             EditedDatabase database = new EditedDatabase(stopped.database());
             if (stopped.isQuoin()) {
-                requireApplied(entries, Schema.number(database, Schema.CONSISTENT_INDEX));
+                requireApplied(entries, Schema.number(database, StoreSchema.CONSISTENT_INDEX));
             }
             for (KeyValue pair : transform(nodes)) {
                 add(database, pair);
             }
             // etcd up to 3.4 does not advance this index for v2 entries, but refuses a database behind the snapshot.
             long index = Math.max(
-                    Schema.number(database, Schema.CONSISTENT_INDEX),
+                    Schema.number(database, StoreSchema.CONSISTENT_INDEX),
                     StoppedMember.mark(snapshot).index());
-            database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(index));
+            database.putMeta(StoreSchema.CONSISTENT_INDEX, Schema.number(index));
             stopped.commitUnlogged(database, progress());
         }
         out().println("finished transforming keys");

@@ -8,6 +8,7 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.DataLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * WAL without its snapshot, but one would bootstrap a new cluster on a database without a WAL.
  */
 final class NewDirectory implements AutoCloseable {
-    static final String PART = "member.part";
+    static final String PART = DataLayout.MEMBER + ".part";
 
     private final OfflineMember member;
     private final Disk disk;
@@ -54,7 +55,7 @@ final class NewDirectory implements AutoCloseable {
     }
 
     void writeDatabase(EditedDatabase database, Progress progress) throws IOException {
-        database.write(member, snapDirectory().resolve("db"), false, progress);
+        database.write(member, snapDirectory().resolve(DataLayout.ETCD_DATABASE), false, progress);
     }
 
     /** The snapshot that a new directory starts from, with its v2 tree as JSON. */
@@ -119,7 +120,7 @@ final class NewDirectory implements AutoCloseable {
     }
 
     private Path snapDirectory() {
-        return part.resolve("snap");
+        return part.resolve(DataLayout.SNAP);
     }
 
     private static Path parent(Path path) {

@@ -7,8 +7,9 @@ import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.NewCluster;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.server.offline.NewCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ final class RestoreCommand extends OfflineCommand {
         if (markCompacted != (bump > 0)) {
             throw failure(BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
         }
-        NewCluster cluster = NewCluster.of(name, initialCluster, peerUrls, token);
+        NewCluster cluster = newCluster(name, initialCluster, peerUrls, token);
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = OfflineMember.at(data, optional(walDirectory));
         if (Files.isRegularFile(data)
@@ -124,8 +125,8 @@ final class RestoreCommand extends OfflineCommand {
         if (bump > 0) {
             bumpRevision(database);
         }
-        if (level() >= 5 || Schema.number(database, Schema.TERM) != 0) {
-            database.putMeta(Schema.TERM, Schema.number(1));
+        if (level() >= 5 || Schema.number(database, StoreSchema.TERM) != 0) {
+            database.putMeta(StoreSchema.TERM, Schema.number(1));
         }
         return database;
     }
@@ -138,7 +139,7 @@ final class RestoreCommand extends OfflineCommand {
         }
         byte[] revision = Schema.revisionKey(latest + bump);
         database.put(Bucket.KEY, revision, new byte[0]);
-        database.putMeta(Schema.SCHEDULED_COMPACTION, revision);
+        database.putMeta(StoreSchema.SCHEDULED_COMPACTION, revision);
     }
 
     /** The log begins with the entries that add the members, and a snapshot of them. */
@@ -148,7 +149,7 @@ final class RestoreCommand extends OfflineCommand {
         List<Entry> entries = cluster.bootstrapEntries();
         long index = entries.size();
         database.replaceMembers(cluster);
-        database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(index));
+        database.putMeta(StoreSchema.CONSISTENT_INDEX, Schema.number(index));
         V2Store tree = member.v2Stores().create();
         cluster.writeTo(tree);
         HardState hardState = new HardState(1, cluster.confState().voters().get(0), index);

@@ -5,20 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The keys and encodings of etcd's buckets {@code key} and {@code meta}. */
+/** The encodings of etcd's buckets {@code key} and {@code meta}. */
 final class Schema {
-    static final String CONSISTENT_INDEX = "consistent_index";
-    static final String TERM = "term";
-    static final String CONF_STATE = "confState";
-    static final String STORAGE_VERSION = "storageVersion";
-    static final String SCHEDULED_COMPACTION = "scheduledCompactRev";
-    static final String FINISHED_COMPACTION = "finishedCompactRev";
-
     /** The highest revision that a command writes: half of what the key index can hold, to leave room for writes. */
     static final long REVISION_MAX = 1L << 44;
 
@@ -67,7 +61,8 @@ final class Schema {
 
     /** The compacted revision of a member that starts on the database; 0 for none. */
     static long compacted(BackendSnapshot database) throws IOException {
-        return Math.max(number(database, SCHEDULED_COMPACTION), number(database, FINISHED_COMPACTION));
+        return Math.max(
+                number(database, StoreSchema.SCHEDULED_COMPACTION), number(database, StoreSchema.FINISHED_COMPACTION));
     }
 
     /** The revision of the last record, or the compacted one if that is higher; 0 for none. */

@@ -7,6 +7,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.ImageFile;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.gocompat.text.ByteSize;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class StatusCommand extends OfflineCommand {
                     .add("total keys", "totalKey", "Keys", recent ? liveKeys.size() : pairs)
                     .add("total size", "totalSize", "Size", size, ByteSize.text(size));
             if (recent) {
-                report.add("version", "version", "Version", Schema.text(database, Schema.STORAGE_VERSION));
+                report.add("version", "version", "Version", Schema.text(database, StoreSchema.STORAGE_VERSION));
             }
         }
         out().println(report);

@@ -5,8 +5,9 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.server.offline.CurrentCopy;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ record StoredState(
     /** The current copy of a Quoin member's data; the member must be stopped. */
     static CurrentCopy plan(OfflineMember member, boolean withLog) throws IOException, CommandException {
         StoppedMember.requireStopped(member);
-        return CurrentCopy.of(member, withLog);
+        return member.currentCopy(withLog);
     }
 
     /** Opens the result of {@link #plan}, and takes over its store. */
@@ -52,7 +53,7 @@ record StoredState(
     }
 
     static boolean isCheckpoint(String name) {
-        return name.matches("[0-9a-f]{16}\\.checkpoint");
+        return name.matches(DataLayout.CHECKPOINT_PATTERN);
     }
 
     /** Index of the last entry whose effect is in the database; 0 where there is none. */

@@ -12,8 +12,9 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.server.offline.CurrentCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteBack {
 
-    private static final String DATABASE = "db";
+    private static final String DATABASE = DataLayout.ETCD_DATABASE;
     private static final String UNFINISHED = "db.written-back";
     private static final String SET_ASIDE = ".set-aside";
-    private static final String BACKEND = "backend";
-    private static final String MARKER = "active";
+    private static final String BACKEND = DataLayout.BACKEND;
+    private static final String MARKER = DataLayout.BACKEND_MARKER;
 
     private static final ClusterVersion WITHOUT_V2 = new ClusterVersion(3, 7);
 
@@ -221,7 +222,7 @@ final class WriteBack {
         disk.delete(snap.resolve(BACKEND));
         member.deleteState();
         for (String name : disk.list(snap)) {
-            if (name.matches("[0-9a-f]{16}\\.checkpoint(\\.tmp)?") || name.equals(UNFINISHED)) {
+            if (name.matches(DataLayout.CHECKPOINT_PATTERN + "(\\.tmp)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));
             }
         }

@@ -5,7 +5,6 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
@@ -13,13 +12,14 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.backend.OfflineBackend;
+import dev.quoin.ctl.CommandException;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Metadata;
-import dev.quoin.server.apply.V2Operations;
-import dev.quoin.server.bootstrap.StoragePlanner;
-import dev.quoin.server.config.DataDirectory;
-import dev.quoin.server.config.StateFile;
+import dev.quoin.server.offline.CurrentCopy;
+import dev.quoin.server.offline.MemberFiles;
+import dev.quoin.server.offline.OfflineException;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -45,7 +45,7 @@ public final class OfflineMember {
     public OfflineMember(Disk disk, Path dataDirectory, @Nullable Path walDirectory) {
         this.disk = disk;
         this.dataDirectory = dataDirectory;
-        this.walDirectory = walDirectory == null ? memberDirectory().resolve("wal") : walDirectory;
+        this.walDirectory = walDirectory == null ? memberDirectory().resolve(DataLayout.WAL) : walDirectory;
     }
 
     /** A directory on this machine's file system. */
@@ -58,11 +58,11 @@ public final class OfflineMember {
     }
 
     public Path memberDirectory() {
-        return dataDirectory.resolve("member");
+        return dataDirectory.resolve(DataLayout.MEMBER);
     }
 
     public Path snapDirectory() {
-        return memberDirectory().resolve("snap");
+        return memberDirectory().resolve(DataLayout.SNAP);
     }
 
     public Path walDirectory() {
@@ -99,7 +99,7 @@ public final class OfflineMember {
 
     /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */
     public void replay(V2Store tree, List<Entry> entries) throws IOException {
-        V2Operations.replay(tree, entries, stateFile().read().earlierReleaseUntil());
+        files().replay(tree, entries);
     }
 
     public Path checkpoint(long index) {
@@ -108,44 +108,48 @@ public final class OfflineMember {
 
     /** Where {@code etcdutl rebuild} leaves another member's database. */
     public Path fetchedDatabase() {
-        return files().fetchedDatabase();
+        return snapDirectory().resolve(DataLayout.FETCHED_DATABASE);
     }
 
     public Path backendDirectory() {
-        return files().backend();
+        return snapDirectory().resolve(DataLayout.BACKEND);
     }
 
-    private DataDirectory files() {
-        return new DataDirectory(dataDirectory, walDirectory, snapDirectory());
+    private MemberFiles files() {
+        return new MemberFiles(disk, dataDirectory, walDirectory);
     }
 
     /** Why the member is fenced; empty if it is not. Refuses the directory of a newer release. */
     public String fence() throws IOException {
-        return stateFile().read().fence();
+        return files().fence();
     }
 
     /** Whether the WAL lacks entries that the member has acknowledged. */
     public boolean hasLostEntries() throws IOException {
-        return !stateFile().read().lostEntries().equals(LogPosition.START);
+        return files().hasLostEntries();
     }
 
     /** For a directory that goes back to etcd. */
     public void deleteState() throws IOException {
-        stateFile().delete();
+        files().deleteState();
     }
 
     /** The newest snapshot that the WAL has a record of. */
     public Optional<StoredSnapshot> newestSnapshot() throws IOException {
-        return planner().newestSnapshot();
+        return files().newestSnapshot(readers());
     }
 
-    public StateFile stateFile() {
-        return new StateFile(files(), disk);
+    /** See {@link MemberFiles#currentCopy}. */
+    public CurrentCopy currentCopy(boolean withLog) throws IOException, CommandException {
+        try {
+            return files().currentCopy(readers(), withLog);
+        } catch (OfflineException e) {
+            throw new CommandException(String.valueOf(e.getMessage()), e);
+        }
     }
 
-    /** Decides which copy of the data is current, as at the member's start. */
-    StoragePlanner planner() {
-        return new StoragePlanner(files(), disk, logs(), snapshots(), images(), backend());
+    private MemberFiles.Readers readers() {
+        return new MemberFiles.Readers(logs(), snapshots(), images(), backend());
     }
 
     /** The backend, on whichever installed engine the directory's marker names. */

@@ -8,6 +8,7 @@ import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import io.grpc.StatusRuntimeException;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 /** Fetches a member's database and checks it: against the sum at the end of the stream, and by reading all of it. */
 final class Download {
 
-    private static final byte[] INDEX_KEY = "consistent_index".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] INDEX_KEY = StoreSchema.CONSISTENT_INDEX.getBytes(StandardCharsets.UTF_8);
     private static final byte[] FIRST = {};
     private static final long BETWEEN_LINES_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final double MIB = 1 << 20;

@@ -3,6 +3,7 @@ package dev.quoin.ctl.rebuild;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,8 +12,8 @@ import java.util.Optional;
 /** The directory of the member that is rebuilt, which may run meanwhile. */
 final class MemberDirectory {
 
-    private static final String REFUSED = "rebuild.db.refused";
-    private static final String PART = "rebuild.db.part";
+    private static final String REFUSED = DataLayout.FETCHED_DATABASE + DataLayout.REFUSED_SUFFIX;
+    private static final String PART = DataLayout.FETCHED_DATABASE + ".part";
 
     private final Disk disk;
     private final OfflineMember offline;
@@ -88,8 +89,8 @@ final class MemberDirectory {
 
     /** Renames the existing member directory aside, to make room for a new log. */
     Path setAside(String suffix) throws IOException {
-        Path member = data.resolve("member");
-        Path aside = data.resolve("member." + suffix);
+        Path member = offline.memberDirectory();
+        Path aside = data.resolve(DataLayout.MEMBER + "." + suffix);
         if (disk.exists(member)) {
             disk.rename(member, aside);
         }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.ctl.offline.NewCluster;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.FaultyDisk;
@@ -14,6 +13,7 @@ import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.server.offline.NewCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -131,7 +131,7 @@ class BesideEtcdTest {
 
     @Test
     void aRestoreThatDiesAnywhereLeavesAWholeMemberOrNoneAndCanBeRepeated() throws Exception {
-        NewCluster cluster = NewCluster.of("m", "m=" + PEER, PEER, "token");
+        NewCluster cluster = OfflineCommand.newCluster("m", "m=" + PEER, PEER, "token");
         for (int operation = 0; ; operation++) {
             Path target = directory.resolve("data-" + operation);
             FaultyDisk disk = FaultyDisk.failingFrom(new LocalDisk(), operation);

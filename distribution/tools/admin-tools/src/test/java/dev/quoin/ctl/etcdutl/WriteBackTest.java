@@ -21,6 +21,8 @@ import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.FaultyDisk;
+import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.wal.SegmentedLogs;
 import java.io.Closeable;
@@ -189,7 +191,7 @@ class WriteBackTest {
     void lostEntriesAndANewerStateFileAreRefused() throws Exception {
         Path member = root.resolve("member");
         write(member);
-        new OfflineMember(disk, root, null).stateFile().update(state -> state.withLostEntries(new LogPosition(1, 2)));
+        new StateFile(DataDirectory.of(root, ""), disk).update(state -> state.withLostEntries(new LogPosition(1, 2)));
         assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has lost acknowledged entries");
         Files.writeString(member.resolve("snap/state"), "quoin-state 2\n");
         assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has version 2");

@@ -19,8 +19,7 @@ import dev.quoin.mvcc.KeyValueStores;
 import dev.quoin.rpc.archive.LogEntry;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
-import dev.quoin.server.apply.OfflineApplier;
-import dev.quoin.server.snapshot.ImageImport;
+import dev.quoin.server.offline.Replay;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +39,7 @@ public final class Replica implements AutoCloseable {
     private static final int ENTRIES_PER_TXN = 256;
 
     private final StateStore store;
-    private final OfflineApplier applier;
+    private final Replay applier;
     private @Nullable StoreTxn txn;
     private long txnBytes;
     private Point point;
@@ -52,8 +51,8 @@ public final class Replica implements AutoCloseable {
         Clock clock = new SystemClock();
         store = OfflineBackend.temporary(new LocalDisk(), directory).open(directory);
         try {
-            ImageImport.copy(base, store);
-            applier = new OfflineApplier(
+            applier = Replay.of(
+                    base,
                     store,
                     KeyValueStores.offline(clock),
                     new BucketAuthStores(clock),

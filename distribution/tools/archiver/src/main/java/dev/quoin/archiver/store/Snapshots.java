@@ -11,6 +11,7 @@ import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.snapshot.BboltImages;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -37,11 +38,11 @@ public final class Snapshots {
         }
         try (BackendSnapshot database = read(file);
                 BackendSnapshot.Lengths records = database.lengths(Bucket.KEY)) {
-            long revision = Math.max(1, number(database, "scheduledCompactRev"));
+            long revision = Math.max(1, number(database, StoreSchema.SCHEDULED_COMPACTION));
             while (records.next()) {
                 revision = Math.max(revision, ByteBuffer.wrap(records.key()).getLong());
             }
-            long index = number(database, "consistent_index");
+            long index = number(database, StoreSchema.CONSISTENT_INDEX);
             return new ArchiveFile(ArchiveFile.Kind.BASE, index, index, revision, time, archive);
         }
     }

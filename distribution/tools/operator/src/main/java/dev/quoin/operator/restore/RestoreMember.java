@@ -1,5 +1,6 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
 import java.io.ByteArrayInputStream;
@@ -78,7 +79,7 @@ public final class RestoreMember {
         Path file = data.resolveSibling("restore.db");
         try {
             // etcdutl creates this directory by a rename, as its last step.
-            if (Files.isDirectory(data.resolve("member"))) {
+            if (Files.isDirectory(data.resolve(DataLayout.MEMBER))) {
                 log.println("The data directory is already restored");
                 return 0;
             }

@@ -8,6 +8,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.snapshot.bbolt.BboltFile;
 import dev.quoin.snapshot.bbolt.SavedDigest;
 import java.io.IOException;
@@ -37,7 +38,7 @@ public record Snapshot(Path file, long size, String sha256, long revision, Strin
             }
             try (BboltFile database = BboltFile.open(new LocalDisk(), file)) {
                 long revision = readAll(database, transfer);
-                byte[] version = meta(database, "storageVersion");
+                byte[] version = meta(database, StoreSchema.STORAGE_VERSION);
                 return new Snapshot(
                         file,
                         Files.size(file),
@@ -68,7 +69,7 @@ public record Snapshot(Path file, long size, String sha256, long revision, Strin
                 }
             }
         }
-        for (String name : List.of("scheduledCompactRev", "finishedCompactRev")) {
+        for (String name : List.of(StoreSchema.SCHEDULED_COMPACTION, StoreSchema.FINISHED_COMPACTION)) {
             byte[] compacted = meta(database, name);
             revision = compacted == null ? revision : Math.max(revision, mainRevision(compacted));
         }

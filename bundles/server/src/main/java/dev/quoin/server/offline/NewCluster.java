@@ -1,4 +1,4 @@
-package dev.quoin.ctl.offline;
+package dev.quoin.server.offline;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.raft.ConfState;
@@ -6,7 +6,6 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
-import dev.quoin.ctl.CommandException;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.rpc.raftpb.ConfChange;
@@ -36,7 +35,7 @@ public final class NewCluster {
 
     /** From the flags that a new member is started with; the IDs are those that it would compute. */
     public static NewCluster of(String name, String initialCluster, String peerUrls, String token)
-            throws CommandException {
+            throws OfflineException {
         List<String> advertised =
                 Stream.of(peerUrls.split(",", -1)).map(String::strip).toList();
         check("--initial-advertise-peer-urls", advertised);
@@ -47,13 +46,13 @@ public final class NewCluster {
             }
             return new NewCluster(cluster);
         } catch (BootException e) {
-            throw new CommandException(String.valueOf(e.getMessage()), e);
+            throw new OfflineException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static void check(String flag, List<String> urls) throws CommandException {
+    private static void check(String flag, List<String> urls) throws OfflineException {
         if (urls.isEmpty() || !urls.stream().allMatch(url -> EtcdUrls.isPeerUrl(url, true))) {
-            throw new CommandException(flag + ": " + urls + " must have the form scheme://host:port");
+            throw new OfflineException(flag + ": " + urls + " must have the form scheme://host:port");
         }
     }
 
