@@ -33,6 +33,7 @@ final class ClassesTest {
             "dev.quoin.calls.lease",
             "dev.quoin.calls.member",
             "dev.quoin.client.progress",
+            "dev.quoin.gocompat.admission",
             "dev.quoin.gocompat.asn1",
             "dev.quoin.gocompat.errors",
             "dev.quoin.gocompat.file",
@@ -116,7 +117,7 @@ final class ClassesTest {
                 .check(classesOf(BuiltBundle.of("raft")));
     }
 
-    /** The others use contracts, libraries, etcdctl's options, and the commands that {@code quoin} shares with the shell. */
+    /** The others use contracts, libraries, etcdctl's options, the shell's commands, and the server's package for tools. */
     @Test
     void onlyCtlsPackageOfflineReachesIntoProviders() throws IOException {
         noClasses()
@@ -125,7 +126,7 @@ final class ClassesTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|deploy\\.format|etcdctl\\.cli|shell\\.commands)\\.).*")
+                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|deploy\\.format|etcdctl\\.cli|shell\\.commands|server\\.offline)\\.).*")
                 .check(classesOf(BuiltBundle.of("ctl")));
     }
 
