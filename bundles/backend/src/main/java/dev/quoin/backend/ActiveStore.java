@@ -4,6 +4,8 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.CopiedFiles;
+import dev.quoin.api.backend.CorruptRecordException;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.MoveRefusedException.Reason;
@@ -42,6 +44,7 @@ final class ActiveStore implements ActiveBackend {
     private @Nullable BufferedStore next;
     private boolean activating;
     private final RetainedStore left = new RetainedStore();
+    private final EngineUpdate update;
     private @Nullable StoreDirectory home;
     private @Nullable String needed;
     private volatile long closeMillisMax = Long.MAX_VALUE;
@@ -52,6 +55,7 @@ final class ActiveStore implements ActiveBackend {
     ActiveStore(Disk disk, EngineRegistry offer, StoreMeters meters, Batching batching, String configured) {
         this.disk = disk;
         this.offer = offer;
+        this.update = new EngineUpdate(offer);
         this.meters = meters;
         this.batching = batching;
         this.configured = configured;
@@ -93,7 +97,12 @@ final class ActiveStore implements ActiveBackend {
 
     @Override
     public StateStore open(Path snapDirectory) throws BackendException {
-        return open(snapDirectory, left.take(snapDirectory));
+        try {
+            return open(snapDirectory, left.take(snapDirectory));
+        } catch (DamagedStoreException | CorruptRecordException e) {
+            update.refuseReplacement(new StoreDirectory(disk, snapDirectory), e);
+            throw e;
+        }
     }
 
     private synchronized StateStore open(Path snapDirectory, @Nullable BufferedStore before) throws BackendException {
@@ -128,6 +137,7 @@ final class ActiveStore implements ActiveBackend {
             return false;
         }
         needed = open.engine();
+        open.tell(update);
         store = null;
         left.keep(open, snapDirectory);
         return true;
@@ -146,6 +156,7 @@ final class ActiveStore implements ActiveBackend {
     private synchronized void closed(BufferedStore ended, Runnable removal) {
         if (ended == store) {
             needed = ended.engine();
+            ended.tell(update);
             store = null;
             return;
         }
@@ -178,6 +189,9 @@ final class ActiveStore implements ActiveBackend {
             throw new BackendException("the store is already being replaced");
         }
         StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
+        if (store == null) {
+            update.refuseReplacement(directory, new BackendException("the member would have to rebuild the store"));
+        }
         // Before the marker is read: a migration that can no longer be canceled changes it.
         replacing(true);
         try {
@@ -312,7 +326,7 @@ final class ActiveStore implements ActiveBackend {
                 open.rename(configured);
             } else {
                 Migration move = switchTo(configured, configured, new LoggedProgress());
-                move.afterwards(() -> logFailure(move));
+                move.afterwards(() -> LoggedProgress.logFailure(move));
             }
         } catch (BackendException e) {
             if (e instanceof MoveRefusedException refused && refused.reason() == Reason.BUSY) {
@@ -334,19 +348,6 @@ final class ActiveStore implements ActiveBackend {
     private synchronized void followNow() {
         followsLater = false;
         followConfiguration();
-    }
-
-    /** Logs the failure of a migration that the configuration started, since no caller waits for it. */
-    private static void logFailure(Migration move) {
-        BackendException failure = move.failure();
-        if (failure != null) {
-            log.warn(
-                    "cannot switch to the configured storage-backend {}; staying on {} until the next start: {}",
-                    move.to(),
-                    move.from(),
-                    failure.getMessage(),
-                    failure);
-        }
     }
 
     /** Cancels a migration to an engine whose bundle is stopping. */

@@ -58,6 +58,7 @@ final class BufferedStore implements StateStore {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicReference<@Nullable Migration> moving = new AtomicReference<>();
     private volatile @Nullable Checkpoint checkpoint;
+    private volatile boolean served;
     private volatile Runnable whenServing = () -> {};
     private volatile long closeMillisMax = Long.MAX_VALUE;
 
@@ -92,9 +93,8 @@ final class BufferedStore implements StateStore {
     }
 
     private void remove() {
-        String name = writer.engine().directory;
         try {
-            directory.remove(name);
+            directory.remove(writer.engine().directory);
         } catch (BackendException e) {
             log.warn("{}; will retry at the next start", e.getMessage());
         }
@@ -249,10 +249,7 @@ final class BufferedStore implements StateStore {
         rewriteInTurn(nanosLeft, copied -> progress.accept(copied.keys())).await();
     }
 
-    /**
-     * Defragments after any running migration. That one does not suffice, because it also copies what was deleted since it
-     * began.
-     */
+    /** Defragments after any running migration, which does not suffice: it also copies what was deleted since it began. */
     private Migration rewriteInTurn(long nanosLeft, Consumer<MoveProgress> listener) throws BackendException {
         long begun = System.nanoTime();
         while (true) {
@@ -357,12 +354,25 @@ final class BufferedStore implements StateStore {
     @Override
     public void checkpointBy(Checkpoint made) {
         checkpoint = made;
+        served = true;
         whenServing.run();
     }
 
     /** Sets the task to run when the member has provided its checkpoint writer. */
     void whenServing(Runnable task) {
         whenServing = task;
+    }
+
+    /** Tells {@code update} which engine has served this store, if a member has used it. */
+    void tell(EngineUpdate update) {
+        if (served) {
+            update.ended(directory, writer.factory(), failure() == null && !readFailed);
+        }
+    }
+
+    @Override
+    public long writingMillis() {
+        return writer.busyMillis();
     }
 
     @Override

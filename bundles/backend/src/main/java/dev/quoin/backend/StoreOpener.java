@@ -84,7 +84,7 @@ final class StoreOpener {
         directory.removeLeftovers(marker);
         if (!active.durable() && target.durable()) {
             // An engine that is not durable starts empty, so there is nothing to migrate.
-            return activated(directory.open(target, marker.next(target.name())), false);
+            return activated(directory.open(target, directory.unclaimed(marker.next(target.name()))), false);
         }
         OpenEngine engine = directory.open(active, marker.directory());
         return wantsOther(marker) && target.name().equals(active.name()) ? activated(engine, false) : engine;
@@ -129,7 +129,8 @@ final class StoreOpener {
         } else {
             factory = marker == null ? offer.choose(configured) : offer.named(marker.engine());
         }
-        String name = marker == null ? directory.unusedName(factory.name()) : marker.afterNext(factory.name());
+        String name = directory.unclaimed(
+                marker == null ? directory.unusedName(factory.name()) : marker.afterNext(factory.name()));
         directory.remove(name);
         if (files != null) {
             directory.link(files.directory(), name);

@@ -37,8 +37,8 @@ class EngineTrialTest extends ThreeEngines {
         });
         Transactions.append(store, 2);
         store.commit(Durability.SYNCED);
-        assertThat(other.stored(root.resolve("backend/other-2")).count(Bucket.KEY))
-                .isEqualTo(2);
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> other.stored(root.resolve("backend/other-2")).count(Bucket.KEY) == 2);
         assertThat(root.resolve("backend/active")).content().contains("xodus-1");
         return move;
     }

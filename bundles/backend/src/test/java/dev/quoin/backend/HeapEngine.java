@@ -38,6 +38,9 @@ public final class HeapEngine implements BackendFactory {
     volatile Trouble trouble = () -> {};
     volatile int batchBytesMin = 32 << 10;
     volatile int valueBytesMax = Integer.MAX_VALUE;
+    volatile int keyBytesMax = Integer.MAX_VALUE;
+    volatile Runnable beforeSync = () -> {};
+    volatile @Nullable Path lastOpened;
     volatile boolean closeFails;
     volatile long sizeOnDisk;
     volatile Runnable onReclaim = () -> {};
@@ -70,7 +73,13 @@ public final class HeapEngine implements BackendFactory {
     }
 
     @Override
+    public int keyBytesMax() {
+        return keyBytesMax;
+    }
+
+    @Override
     public Backend open(Path directory) throws BackendException {
+        lastOpened = directory;
         Path mark = directory.resolve("heap");
         if (!durable || !Files.exists(mark)) {
             states.put(directory, begun(directory));
@@ -123,12 +132,14 @@ public final class HeapEngine implements BackendFactory {
             Pairs next = state().copy();
             batch.replay(new WriteBatch.Visitor() {
                 @Override
-                public void put(Bucket bucket, byte[] key, byte[] value) {
+                public void put(Bucket bucket, byte[] key, byte[] value) throws BackendException {
+                    checkKey(key);
                     next.of(bucket).put(key.clone(), value.clone());
                 }
 
                 @Override
                 public void append(Bucket bucket, byte[] key, byte[] value) throws BackendException {
+                    checkKey(key);
                     NavigableMap<byte[], byte[]> pairs = next.of(bucket);
                     if (!pairs.isEmpty() && Arrays.compareUnsigned(pairs.lastKey(), key) >= 0) {
                         throw new BackendException("appended key is not the greatest of " + bucket);
@@ -137,13 +148,20 @@ public final class HeapEngine implements BackendFactory {
                 }
 
                 @Override
-                public void delete(Bucket bucket, byte[] key) {
+                public void delete(Bucket bucket, byte[] key) throws BackendException {
+                    checkKey(key);
                     next.of(bucket).remove(key);
                 }
             });
             states.put(directory, next);
             syncedBatches.addAndGet(durability == Durability.SYNCED ? 1 : 0);
             batches.incrementAndGet();
+        }
+
+        private void checkKey(byte[] key) throws BackendException {
+            if (key.length > keyBytesMax) {
+                throw new BackendException("the key is too long");
+            }
         }
 
         private Pairs state() {
@@ -159,6 +177,7 @@ public final class HeapEngine implements BackendFactory {
         @Override
         public void sync() throws BackendException {
             check();
+            beforeSync.run();
             syncs.incrementAndGet();
         }
 

@@ -56,8 +56,8 @@ class LargeValuesTest extends ThreeEngines {
             txn.end();
         }
         assertThat(xodus.stored(root.resolve("backend/xodus-5")).count(Bucket.LOCAL))
-                .as("only the record of the sizes")
-                .isOne();
+                .as("only the sizes and the inventory")
+                .isEqualTo(2);
     }
 
     @Test

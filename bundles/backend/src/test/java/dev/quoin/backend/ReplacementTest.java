@@ -45,7 +45,7 @@ class ReplacementTest {
     private List<String> stores() throws Exception {
         try (Stream<Path> files = Files.list(root.resolve(StoreDirectory.FOLDER))) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.startsWith("active"))
+                    .filter(name -> !name.startsWith("active") && !name.endsWith(".synced"))
                     .sorted()
                     .toList();
         }

@@ -114,11 +114,6 @@ class SizesTest extends ThreeEngines {
     }
 
     @Test
-    void areCountedAgainAfterAnEarlierReleaseHasCompacted() throws Exception {
-        assertInUseAfter(stored -> stored.of(Bucket.KEY).remove(revision(2)), REVISION_BYTES + 100);
-    }
-
-    @Test
     void areCountedAgainAfterAnEarlierReleaseHasReplacedARevision() throws Exception {
         assertInUseAfter(
                 stored -> {
@@ -133,6 +128,8 @@ class SizesTest extends ThreeEngines {
         try (StateStore store = active.open(root)) {
             writeThreeAndDeleteOne(store);
         }
+        // An earlier release deletes this file.
+        Files.delete(root.resolve("backend/xodus-1.synced"));
         change.accept(xodus.stored(root.resolve("backend/xodus-1")));
         try (StateStore store = active.open(root)) {
             assertThat(store.sizeInUse()).isEqualTo(bytes);

@@ -70,7 +70,12 @@ final class Transactions {
 
     static List<String> files(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory.resolve("backend"))) {
-            return entries.map(p -> p.getFileName().toString()).sorted().toList();
+            List<String> names =
+                    entries.map(p -> p.getFileName().toString()).sorted().toList();
+            // The record of a store's sync counts as a part of that store.
+            return names.stream()
+                    .filter(name -> !name.endsWith(".synced") || !names.contains(name.replace(".synced", "")))
+                    .toList();
         }
     }
 

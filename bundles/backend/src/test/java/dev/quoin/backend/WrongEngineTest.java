@@ -14,6 +14,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.backend.directory.SpilledRecords;
 import dev.quoin.backend.engine.EngineFaultException;
+import dev.quoin.backend.engine.Examination;
 import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.env.LocalDisk;
@@ -23,6 +24,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -96,7 +100,7 @@ class WrongEngineTest extends ThreeEngines {
         AtomicInteger closings = new AtomicInteger();
         other.afterClose = () -> {
             if (closings.incrementAndGet() == 2) {
-                other.stored(root.resolve("backend/examination/store"))
+                other.stored(Objects.requireNonNull(other.lastOpened))
                         .of(Bucket.KEY)
                         .pollFirstEntry();
             }
@@ -139,7 +143,7 @@ class WrongEngineTest extends ThreeEngines {
                     other.stored(root.resolve("backend/other-2")).of(Bucket.KEY).remove(Transactions.revision(3));
             Migration move = active.switchTo(
                     "other", null, Migration.Trial.of(Duration.ofMillis(1)), once(() -> writeThird(store)));
-            assertRefused(store, move, 3, "it has 2 records instead of 3");
+            assertRefused(store, move, 3, "the copy differs", "has 1 records instead of 2");
         }
     }
 
@@ -189,6 +193,39 @@ class WrongEngineTest extends ThreeEngines {
             assertThat(attempts).hasValue(writes);
             assertThat(Transactions.lastOf(store)).isEqualTo(2);
         }
+    }
+
+    /** The engine here finds the records of an earlier examination under the same path, as one on a database server does. */
+    @Test
+    void anEngineThatKeepsItsRecordsElsewherePassesEveryTimeAndIsLeftWithNone() throws Exception {
+        Set<Path> used = new HashSet<>();
+        other.afterClose =
+                () -> used.add(Objects.requireNonNull(other.lastOpened).getFileName());
+        fault = "no files";
+        for (int i = 1; i <= 2; i++) {
+            Examination.run(new GuardedFactory(wrong), new LocalDisk(), root);
+            assertThat(used).hasSize(i);
+            for (Bucket bucket : Bucket.values()) {
+                assertThat(other.stored(Objects.requireNonNull(other.lastOpened))
+                                .count(bucket))
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
+    void aRefusalBlamesTheMachineOnlyForItsOwnErrors() {
+        other.trouble = () -> {
+            throw new BackendException("cannot write", new IOException("Too many open files"));
+        };
+        assertThatThrownBy(() -> Examination.run(new GuardedFactory(other), new LocalDisk(), root))
+                .hasMessageContaining("on this machine: cannot write: Too many open files")
+                .hasMessageNotContaining("another engine");
+        other.trouble = () -> {
+            throw new ExceptionInInitializerError(new IllegalStateException("no such library"));
+        };
+        assertThatThrownBy(() -> Examination.run(new GuardedFactory(other), new LocalDisk(), root))
+                .hasMessageContainingAll("failed its examination", "no such library", "another engine");
     }
 
     private void leaveStoreToNewVersion() throws BackendException {

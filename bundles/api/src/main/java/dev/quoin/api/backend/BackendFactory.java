@@ -29,6 +29,14 @@ public interface BackendFactory {
     }
 
     /**
+     * Returns the length in bytes of the longest key that this engine can store, which must be at least 64. The member
+     * passes no longer key to the engine: it stores such a record under a hash of its key. No key is empty.
+     */
+    default int keyBytesMax() {
+        return 128;
+    }
+
+    /**
      * Opens the store in a directory, and creates an empty store if there is none. This method may block, and the
      * calling thread is never interrupted. The caller closes the result.
      *

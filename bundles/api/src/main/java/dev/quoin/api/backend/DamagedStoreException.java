@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 
 /**
- * Signals that a store's files are missing, truncated or malformed. Only this exception and
+ * Signals that a store's files are missing, truncated or malformed, or that it has lost records. Only this exception and
  * {@link CorruptRecordException} make a member rebuild its store. After any other failure, the member stops and leaves
  * the files unchanged.
  */

@@ -162,6 +162,14 @@ public interface StateStore extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns for how many milliseconds the engine has been busy with its current write or sync, or 0 if it is idle. Any
+     * thread may call this method.
+     */
+    default long writingMillis() {
+        return 0;
+    }
+
     /** Cancels a running move and closes the store. Blocks while the engine shuts down. Further calls do nothing. */
     @Override
     void close() throws BackendException;

@@ -20,7 +20,7 @@ public interface StoreMove {
 
     /**
      * Requests cancellation, whose outcome {@link #await} reports. The old store then stays active, and the new one is
-     * deleted.
+     * deleted. The move ends within a few seconds, even if the target engine hangs.
      *
      * @return false if it is too late: the new store is active, or about to be
      */

@@ -22,6 +22,11 @@ public final class MemoryFactory implements BackendFactory {
     }
 
     @Override
+    public int keyBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public Backend open(Path directory) {
         return new MemoryBackend();
     }

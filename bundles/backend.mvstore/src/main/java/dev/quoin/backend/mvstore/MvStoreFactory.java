@@ -45,6 +45,11 @@ public final class MvStoreFactory implements BackendFactory {
     }
 
     @Override
+    public int keyBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public Backend open(Path directory) throws BackendException {
         return MvStoreBackend.open(
                 directory, synced ? new ReservedSpaceCalls(directory, () -> disk) : new UnsyncedCalls());

@@ -45,6 +45,11 @@ public final class RocksDbFactory implements BackendFactory {
     }
 
     @Override
+    public int keyBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public Backend open(Path directory) throws BackendException {
         return RocksDbBackend.open(directory, new LogWrites(directory, synced, () -> disk));
     }

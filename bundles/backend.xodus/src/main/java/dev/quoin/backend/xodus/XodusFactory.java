@@ -50,6 +50,11 @@ public final class XodusFactory implements BackendFactory {
     }
 
     @Override
+    public int keyBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public Backend open(Path directory) throws BackendException {
         return XodusBackend.open(
                 directory, synced ? reader -> new ReservedSpaceWriter(reader, () -> disk) : UnsyncedWriter::new);

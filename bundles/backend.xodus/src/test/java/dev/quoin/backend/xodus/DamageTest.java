@@ -124,12 +124,17 @@ class DamageTest {
     }
 
     @Test
-    void shortenedNewestFileMeansAnEarlierBatch() throws IOException {
-        assertThat(refused("shortened", (files, random) -> {
-                    try (RandomAccessFile open =
-                            new RandomAccessFile(files.get(files.size() - 1).toFile(), "rw")) {
-                        open.setLength(open.length() - 1 - random.nextInt((int) open.length() / 2));
-                    }
+    void shortenedNewestFileMeansAnEarlierBatchUnlessItWasSynced() throws IOException {
+        Damage cut = (files, random) -> {
+            try (RandomAccessFile open =
+                    new RandomAccessFile(files.get(files.size() - 1).toFile(), "rw")) {
+                open.setLength(open.length() - 1 - random.nextInt((int) open.length() / 2));
+            }
+        };
+        assertThat(refused("shortened", cut)).isEqualTo(TRIALS);
+        assertThat(refused("unsynced", (files, random) -> {
+                    Files.delete(root.resolve("trial/backend/xodus-1.synced"));
+                    cut.inflict(files, random);
                 }))
                 .isZero();
     }

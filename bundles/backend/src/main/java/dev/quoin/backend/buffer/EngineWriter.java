@@ -7,10 +7,8 @@ import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.size.Sizes;
 import dev.quoin.gocompat.errors.SafeCaller;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,8 +33,11 @@ public final class EngineWriter {
     private OpenEngine engine;
     private long syncedNanos = System.nanoTime() - SYNC_PERIOD_NANOS;
     private @Nullable Consumer<WriteBuffer> tee;
+    private boolean written;
+    private boolean syncRecorded;
     private final RetiredEngines retired = new RetiredEngines();
 
+    private volatile @Nullable Long busySinceNanos;
     private volatile long sizeOnDisk;
     private volatile Sizes sizes;
     private volatile GuardedFactory factory;
@@ -85,6 +86,12 @@ public final class EngineWriter {
         return sizes;
     }
 
+    /** Returns for how long the thread has been at its current piece of work, or 0 if it is idle. Any thread. */
+    public long busyMillis() {
+        Long since = busySinceNanos;
+        return since == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    }
+
     public String engineName() {
         return factory.name();
     }
@@ -100,11 +107,13 @@ public final class EngineWriter {
             if (work instanceof WriterWork.Stop) {
                 return;
             }
+            busySinceNanos = System.nanoTime();
             SafeCaller.run(() -> perform(work), e -> {
                 // The engine may hold part of a batch: stop writing, but keep serving reads.
                 log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
                 queue.fail(asFailure(e));
             });
+            busySinceNanos = null;
         }
     }
 
@@ -122,6 +131,7 @@ public final class EngineWriter {
             engine.backend.sync();
             syncedNanos = System.nanoTime();
             meters.committed(syncedNanos - begun);
+            recordFirstSync();
             queue.synced(sync.number());
         } else if (work instanceof WriterWork.Run run) {
             run.task().run();
@@ -140,12 +150,24 @@ public final class EngineWriter {
         long done = System.nanoTime();
         syncedNanos = sync ? done : syncedNanos;
         meters.committed(done - begun);
+        written = true;
+        if (sync) {
+            recordFirstSync();
+        }
         Consumer<WriteBuffer> copying = tee;
         if (copying != null) {
             copying.accept(batch);
         }
         measure();
         queue.applied(engine.snapshot());
+    }
+
+    /** The sync is recorded again at the close. A tool that only reads records none. */
+    private void recordFirstSync() {
+        if (written && !syncRecorded) {
+            engine.recordSynced();
+            syncRecorded = true;
+        }
     }
 
     /** Reads the engine's sizes again. */
@@ -160,6 +182,9 @@ public final class EngineWriter {
         try {
             if (queue.failure() == null) {
                 engine.backend.sync();
+                if (written) {
+                    engine.recordSynced();
+                }
             }
         } finally {
             retired.closeAll();
@@ -189,14 +214,9 @@ public final class EngineWriter {
         Completion.await(done);
     }
 
-    /** Returns a snapshot that the caller releases, and hands every later batch to {@code copying}. */
-    public SharedSnapshot pinAndTee(Consumer<WriteBuffer> copying) throws BackendException {
-        AtomicReference<@Nullable SharedSnapshot> pinned = new AtomicReference<>();
-        callAtBoundary(() -> {
-            tee = copying;
-            pinned.set(engine.snapshot());
-        });
-        return Objects.requireNonNull(pinned.get());
+    /** Returns once the writer thread pauses between two batches, which it does for at most this time. */
+    public WriterPause pause(long nanosMax) throws BackendException {
+        return WriterPause.begin(queue, nanosMax);
     }
 
     // ---- for tasks of callAtBoundary()
@@ -205,12 +225,12 @@ public final class EngineWriter {
         return engine;
     }
 
-    /** From now on each batch that is applied is handed to {@code copying} too; null ends that. */
-    public void teeInto(@Nullable Consumer<WriteBuffer> copying) {
+    /** From now on each batch that is applied is handed to {@code copying} too, until another takes its place. */
+    public void teeInto(Consumer<WriteBuffer> copying) {
         tee = copying;
     }
 
-    /** Switches to an engine that holds the same state, of which {@code newest} is a snapshot. It does not call that engine. */
+    /** Switches to an engine that durably holds the same state, of which {@code newest} is a snapshot. It does not call that engine. */
     public void flipTo(OpenEngine target, SharedSnapshot newest, long targetSizeOnDisk) {
         engine = target;
         factory = target.factory;
@@ -218,6 +238,9 @@ public final class EngineWriter {
         queue.refreshed(newest);
         sizeOnDisk = targetSizeOnDisk;
         sizes = target.backend.sizes();
+        written = true;
+        syncRecorded = false;
+        recordFirstSync();
     }
 
     /** Closes an engine that is no longer written when its last reader has gone, or when the store is closed. */

@@ -15,10 +15,12 @@ public final class OpenEngine {
     public final MeasuredBackend backend;
     public final String directory;
 
+    private final SyncedBatches synced;
     private final AtomicInteger holders = new AtomicInteger(1);
     private volatile Runnable whenUnused = () -> {};
 
-    public OpenEngine(GuardedFactory factory, MeasuredBackend backend, String directory) {
+    OpenEngine(GuardedFactory factory, MeasuredBackend backend, String directory, SyncedBatches synced) {
+        this.synced = synced;
         this.factory = factory;
         this.backend = backend;
         this.directory = directory;
@@ -27,6 +29,13 @@ public final class OpenEngine {
     /** A snapshot of the newest state, which the caller must release. No other thread may be applying a batch. */
     public SharedSnapshot snapshot() throws BackendException {
         return new SharedSnapshot(this, backend.snapshot());
+    }
+
+    /** Records outside the engine that the store must never open with less than it has now. It must just have been synced. */
+    public void recordSynced() {
+        if (factory.durable()) {
+            synced.write(backend.batches());
+        }
     }
 
     void hold() {

@@ -29,11 +29,12 @@ final class SplittingBackend extends ForwardingBackend {
 
     /** Takes over an open engine. */
     static Backend wrap(Backend engine) throws BackendException {
-        if (engine.valueBytesMax() == Integer.MAX_VALUE) {
-            return engine;
-        }
         try (BackendSnapshot state = engine.snapshot()) {
-            return new SplittingBackend(engine, SplitValue.all(state));
+            // An earlier version of the engine may have had a limit.
+            Map<SplitValue, Integer> split = SplitValue.all(state);
+            return split.isEmpty() && engine.valueBytesMax() == Integer.MAX_VALUE
+                    ? engine
+                    : new SplittingBackend(engine, split);
         }
     }
 

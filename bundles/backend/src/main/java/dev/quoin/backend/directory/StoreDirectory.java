@@ -17,6 +17,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +31,13 @@ public final class StoreDirectory {
     public static final String FOLDER = DataLayout.BACKEND;
     static final String MARKER = DataLayout.BACKEND_MARKER;
     private static final String NEW_MARKER = "active.tmp";
-    private static final String SCRATCH = "examination";
     private static final String STORE_NAME = ".+-[0-9]+";
+
+    /** What a member leaves behind. Anything else, such as an operator's copy of a store, is not the member's to delete. */
+    private static final String LEFTOVER_NAME = STORE_NAME + "(\\.tee|\\.synced)?|" + Examination.SCRATCH + ".*";
+
+    /** The stores that a copier of this process may still write or delete. One that hangs in its engine outlasts its migration. */
+    private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
 
     /** A marker is four short lines; a longer file is damaged. */
     private static final int MARKER_BYTES_MAX = 4096;
@@ -132,6 +139,18 @@ public final class StoreDirectory {
         return engine + "-" + generation;
     }
 
+    /** Returns this name for a new store, or the first later generation that no copier has claimed. */
+    public String unclaimed(String name) throws BackendException {
+        Marker marker = new Marker(name, "");
+        return CLAIMED.contains(path(name)) ? unclaimed(marker.next(marker.engine())) : name;
+    }
+
+    /** Keeps a name from being used for another store, until the returned task is run. */
+    public Runnable claim(String name) {
+        CLAIMED.add(path(name));
+        return () -> CLAIMED.remove(path(name));
+    }
+
     private List<String> names() throws BackendException {
         try {
             return disk.list(root);
@@ -159,7 +178,7 @@ public final class StoreDirectory {
     /** Examines an engine unless it is trusted, which it is once it has passed. */
     public void examine(GuardedFactory factory) throws BackendException {
         if (!factory.isTrusted()) {
-            Examination.run(factory, disk, path(SCRATCH));
+            Examination.run(factory, disk, root);
             factory.trust();
         }
     }
@@ -186,11 +205,13 @@ public final class StoreDirectory {
         try {
             Backend guarded = factory.open(path);
             return SafeCaller.closeOnFailure(guarded, () -> {
-                MeasuredBackend engine = MeasuredBackend.wrap(SplittingBackend.wrap(guarded));
+                SyncedBatches synced = synced(directory);
+                MeasuredBackend engine = MeasuredBackend.wrap(
+                        LongKeys.wrap(SplittingBackend.wrap(guarded), factory.keyBytesMax()), synced.read());
                 if (rollBack) {
                     SpilledRecords.rollBack(engine);
                 }
-                return new OpenEngine(factory, engine, directory);
+                return new OpenEngine(factory, engine, directory, synced);
             });
         } catch (BackendException e) {
             // A subclass states its reason. Engines throw the plain class for damage and for I/O errors alike.
@@ -198,6 +219,10 @@ public final class StoreDirectory {
                     ? DamagedStoreException.classify(String.valueOf(e.getMessage()), e)
                     : e;
         }
+    }
+
+    private SyncedBatches synced(String directory) {
+        return new SyncedBatches(disk, path(directory + SyncedBatches.SUFFIX));
     }
 
     /** An engine may take a file that it cannot read for a missing or torn one, and cut its store back. */
@@ -288,8 +313,9 @@ public final class StoreDirectory {
     public void removeLeftovers(@Nullable Marker marker) throws BackendException {
         try {
             for (String name : disk.list(root)) {
-                boolean inUse = marker != null && (name.equals(MARKER) || name.equals(marker.directory()));
-                if (!inUse && !name.equals("lost+found") && !name.equals(NEW_MARKER)) {
+                boolean inUse = marker != null
+                        && (name.equals(marker.directory()) || name.equals(marker.directory() + SyncedBatches.SUFFIX));
+                if (!inUse && name.matches(LEFTOVER_NAME)) {
                     disk.delete(root.resolve(name));
                 }
             }
@@ -305,6 +331,7 @@ public final class StoreDirectory {
     /** Deletes a store's directory piece by piece, so as not to stall the requests that are served meanwhile. */
     public void remove(String name) throws BackendException {
         try {
+            disk.delete(synced(name).file());
             disk.discard(path(name));
         } catch (IOException e) {
             throw failed("remove", path(name), e);
@@ -326,8 +353,8 @@ public final class StoreDirectory {
                 removeLeftovers(null);
                 return;
             }
-            Marker empty = new Marker(marker.next(marker.engine()), marker.configured());
-            disk.delete(path(empty.directory()));
+            Marker empty = new Marker(unclaimed(marker.next(marker.engine())), marker.configured());
+            remove(empty.directory());
             if (durable) {
                 disk.createDirectories(path(empty.directory()));
             }

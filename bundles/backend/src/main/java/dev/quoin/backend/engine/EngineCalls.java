@@ -41,6 +41,12 @@ record EngineCalls(String engine) {
     BackendException translate(Throwable thrown) {
         return thrown instanceof BackendException declared
                 ? declared
-                : new EngineFaultException("storage engine " + engine + ": " + thrown, thrown);
+                : new EngineFaultException("storage engine " + engine + ": " + describe(thrown), thrown);
+    }
+
+    /** An error such as {@link ExceptionInInitializerError} has no message, and only its cause says what went wrong. */
+    private static String describe(Throwable thrown) {
+        Throwable cause = thrown.getCause();
+        return thrown.getMessage() == null && cause != null ? thrown + ": " + cause : thrown.toString();
     }
 }

@@ -7,7 +7,7 @@ public final class EngineFaultException extends BackendException {
 
     private static final long serialVersionUID = 1L;
 
-    EngineFaultException(String message, Throwable cause) {
+    public EngineFaultException(String message, Throwable cause) {
         super(message, cause);
     }
 

@@ -15,9 +15,12 @@ import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.os.SystemErrors;
 import java.io.Closeable;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +47,9 @@ public final class Examination {
     /** The free space that an examination may need. Its records take about 3 MiB. */
     public static final long DISK_BYTES = 32L << 20;
 
+    /** The beginning of the name of an examination's directory. */
+    public static final String SCRATCH = "examination";
+
     private static final Logger log = LoggerFactory.getLogger(Examination.class);
 
     /** An engine that damages its files when it opens them may answer correctly until the next time. */
@@ -58,13 +64,19 @@ public final class Examination {
 
     private static final int LARGE_VALUE_BYTES = 3 << 19;
 
+    /** The member's own keys, such as those of a large value's pieces, need this length. */
+    private static final int KEY_BYTES_MIN = 64;
+
+    private static final int LONG_KEY_BYTES = 2048;
+
     /** Keys that a signed or textual comparison would sort differently, and some that are prefixes of others. */
     private static final List<String> KEYS =
-            List.of("0001", "01", "41", "61", "6100", "6162", "61ff", "7f", "80", "c3", "c3a9", "fe".repeat(200));
+            List.of("0001", "01", "41", "61", "6100", "6162", "61ff", "7f", "80", "c3", "c3a9");
 
     private final GuardedFactory factory;
     private final Disk disk;
     private final Path scratch;
+    private final List<String> keys;
     private final ModelStore model = new ModelStore();
     private final Random random = new Random(1);
     private long revision;
@@ -74,34 +86,26 @@ public final class Examination {
         this.factory = factory;
         this.disk = disk;
         this.scratch = scratch;
+        String longest = "fe".repeat(Math.max(0, Math.min(factory.keyBytesMax(), LONG_KEY_BYTES)));
+        this.keys = Stream.concat(KEYS.stream(), Stream.of(longest)).toList();
     }
 
-    /** Examines an engine in a directory that is deleted before and afterwards. */
-    public static void run(GuardedFactory factory, Disk disk, Path scratch) throws BackendException {
+    /**
+     * Examines an engine in a new directory below {@code parent}, and deletes that. Its name is never used twice, because an engine may
+     * keep its records elsewhere under that name.
+     */
+    public static void run(GuardedFactory factory, Disk disk, Path parent) throws BackendException {
         log.info("examining the storage engine {}", factory.name());
         long begun = System.nanoTime();
+        Path scratch = parent.resolve(SCRATCH + "." + HexFormat.of().toHexDigits(new Random().nextLong()));
         Examination examination = new Examination(factory, disk, scratch);
         Closeable removal = () -> disk.delete(scratch);
         try (removal) {
-            disk.delete(scratch);
             examination.examine();
         } catch (EngineMissingException | NoSpaceException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                    .limit(CAUSES_MAX)
-                    .anyMatch(SystemErrors::isDiskFull)) {
-                throw new NoSpaceException(
-                        "the disk is too full to examine the storage engine " + factory.name() + "; free some space",
-                        e);
-            } else if (e instanceof FileSystemException refused) {
-                throw new BackendException("cannot use " + scratch + ": " + FailureText.of(refused, scratch), e);
-            }
-            // Never a DamagedStoreException, for which the member would replace its real store.
-            throw new EngineFaultException(
-                    "the storage engine " + factory.name() + " failed its examination " + examination.stage + ": "
-                            + FailureText.of(e) + "; use another version or another engine",
-                    e);
+            throw examination.refusal(e);
         }
         log.info(
                 "the storage engine {} passed its examination in {} ms",
@@ -109,7 +113,45 @@ public final class Examination {
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
     }
 
+    /** Blames the machine or the engine. It never returns a DamagedStoreException, for which the member would replace its real store. */
+    private BackendException refusal(Exception failure) {
+        String engine = "the storage engine " + factory.name();
+        List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .toList();
+        if (causes.stream().anyMatch(SystemErrors::isDiskFull)) {
+            return new NoSpaceException("the disk is too full to examine " + engine + "; free some space", failure);
+        }
+        String text = FailureText.of(failure);
+        String root = FailureText.of(causes.get(causes.size() - 1));
+        String reason = text.contains(root) ? text : text + ": " + root;
+        return causes.stream().anyMatch(Examination::isOfMachine)
+                ? new BackendException(
+                        "cannot examine " + engine + " on this machine: " + reason
+                                + "; remove that cause, and try again",
+                        failure)
+                : new EngineFaultException(
+                        engine + " failed its examination " + stage + ": " + reason
+                                + "; use another version or another engine",
+                        failure);
+    }
+
+    /** The JDK reports the operating system's errors with these classes. Their subclasses, such as a missing file, may be an engine's mistakes. */
+    private static boolean isOfMachine(Throwable cause) {
+        return cause.getClass() == IOException.class
+                || cause.getClass() == FileSystemException.class
+                || cause instanceof AccessDeniedException
+                || cause instanceof SyncFailedException
+                || (cause instanceof FileNotFoundException
+                        && !String.valueOf(cause.getMessage()).contains("No such file"))
+                || cause instanceof UnsatisfiedLinkError
+                || cause instanceof OutOfMemoryError;
+    }
+
     private void examine() throws IOException {
+        if (factory.keyBytesMax() < KEY_BYTES_MIN) {
+            throw new BackendException("keyBytesMax returns less than " + KEY_BYTES_MIN);
+        }
         try (Backend engine = open("store")) {
             compare(engine);
             for (int i = 0; i < ROUNDS; i++) {
@@ -129,13 +171,29 @@ public final class Examination {
             try (Backend engine = open("store")) {
                 compare(engine);
                 round(engine, SMALL_BATCH_REVISIONS, Durability.SYNCED);
+                if (i == REOPENINGS - 1) {
+                    engine.apply(deletionOfAll(), Durability.BUFFERED);
+                }
             }
         }
     }
 
+    /** Records that an engine keeps elsewhere would outlast the directory. */
+    private WriteBatch deletionOfAll() {
+        ModelBatch batch = new ModelBatch(model);
+        for (Bucket bucket : Bucket.values()) {
+            List.copyOf(model.records(bucket).keySet()).forEach(key -> batch.delete(bucket, key));
+        }
+        return batch;
+    }
+
     private Backend open(String name) throws IOException {
-        disk.createDirectories(scratch.resolve(name));
-        return factory.open(scratch.resolve(name));
+        disk.createDirectories(directory(name));
+        return factory.open(directory(name));
+    }
+
+    private Path directory(String name) {
+        return scratch.resolve(name + "." + scratch.getFileName());
     }
 
     /** Applies a batch while two other threads read the state before it, which must not change. */
@@ -188,7 +246,7 @@ public final class Examination {
             batch.append(Bucket.KEY, nextRevision(), value(valueBytesMax, random.nextInt(i % 100 == 0 ? 10_000 : 50)));
         }
         for (Bucket bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {
-            for (String hex : KEYS) {
+            for (String hex : keys) {
                 byte[] key = HexFormat.of().parseHex(hex);
                 int choice = random.nextInt(4);
                 if (choice == 0) {
@@ -236,7 +294,7 @@ public final class Examination {
             if (files == null) {
                 return;
             }
-            Path copy = Files.createDirectories(scratch.resolve("copy"));
+            Path copy = Files.createDirectories(directory("copy"));
             files.forEach((name, size, content) -> {
                 try (FileChannel file =
                         FileChannel.open(copy.resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

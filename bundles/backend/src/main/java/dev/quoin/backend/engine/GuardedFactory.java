@@ -15,6 +15,7 @@ public final class GuardedFactory implements BackendFactory {
     private final String name;
     private final boolean durable;
     private final @Nullable String fileFormat;
+    private final int keyBytesMax;
     private volatile boolean trusted;
 
     public GuardedFactory(BackendFactory plugin) {
@@ -24,6 +25,7 @@ public final class GuardedFactory implements BackendFactory {
         this.durable = calls.callUnchecked(plugin::durable);
         this.fileFormat = calls.callUnchecked(() -> Optional.ofNullable(plugin.fileFormat()))
                 .orElse(null);
+        this.keyBytesMax = calls.callUnchecked(plugin::keyBytesMax);
     }
 
     /** Wraps an engine that needs no examination. */
@@ -60,6 +62,11 @@ public final class GuardedFactory implements BackendFactory {
     @Override
     public @Nullable String fileFormat() {
         return fileFormat;
+    }
+
+    @Override
+    public int keyBytesMax() {
+        return keyBytesMax;
     }
 
     @Override

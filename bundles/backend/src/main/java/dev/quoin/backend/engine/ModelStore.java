@@ -18,6 +18,9 @@ final class ModelStore {
 
     private static final byte[] FIRST = {};
 
+    /** Of more keys, a sample is looked up, and only the scans read all. A member does not serve while it examines an update. */
+    private static final int LOOKUPS_MAX = 1_000;
+
     private final Map<Bucket, NavigableMap<byte[], byte[]>> buckets = new EnumMap<>(Bucket.class);
     private final Map<Bucket, List<byte[]>> deleted = new EnumMap<>(Bucket.class);
 
@@ -40,21 +43,23 @@ final class ModelStore {
     void compare(BackendSnapshot state) throws BackendException {
         for (Bucket bucket : Bucket.values()) {
             List<byte[]> keys = List.copyOf(records(bucket).keySet());
-            for (byte[] key : keys) {
-                compareValue(state, bucket, key);
-            }
-            for (byte[] key : deleted.getOrDefault(bucket, List.of())) {
-                compareValue(state, bucket, key);
-            }
+            compareValues(state, bucket, keys);
+            compareValues(state, bucket, deleted.getOrDefault(bucket, List.of()));
             compareRange(state, bucket, FIRST, null);
             if (keys.size() > 2) {
                 byte[] from = keys.get(keys.size() / 3);
                 byte[] to = keys.get(2 * keys.size() / 3);
                 compareRange(state, bucket, from, to);
-                compareRange(state, bucket, Arrays.copyOf(to, to.length + 1), null);
+                compareRange(state, bucket, Arrays.copyOf(from, from.length + 1), null);
             }
             compareLengths(state, bucket);
             require(state.count(bucket) == keys.size(), bucket, "count returns a wrong number");
+        }
+    }
+
+    private void compareValues(BackendSnapshot state, Bucket bucket, List<byte[]> keys) throws BackendException {
+        for (int i = 0; i < keys.size(); i += 1 + keys.size() / LOOKUPS_MAX) {
+            compareValue(state, bucket, keys.get(i));
         }
     }
 

@@ -47,10 +47,10 @@ final class CatchUp {
         }
     }
 
-    /** Replays the rest, while the writer is paused. */
-    void finish() throws BackendException {
-        while (replayOne()) {
-            // Few are left.
+    /** Replays a number of batches that are queued. */
+    void replay(int batches) throws BackendException {
+        for (int i = 0; i < batches; i++) {
+            replayOne();
         }
     }
 

@@ -10,4 +10,9 @@ final class CopyDiffersException extends BackendException {
     CopyDiffersException(String difference) {
         super("the copy differs from the store: " + difference);
     }
+
+    /** For a copy that is damaged when it is opened again. */
+    CopyDiffersException(BackendException damage) {
+        super("the copy differs from the store: " + damage.getMessage(), damage);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.backend.migration;
 
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.MoveProgress;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -27,5 +28,18 @@ public final class LoggedProgress implements Consumer<MoveProgress> {
                 .addKeyValue("bytes-per-second", progress.bytesPerSecond())
                 .addKeyValue("millis-left", progress.millisLeft())
                 .log("migrating the backend");
+    }
+
+    /** Logs the failure of a migration that the configuration started, since no caller waits for it. */
+    public static void logFailure(Migration move) {
+        BackendException failure = move.failure();
+        if (failure != null) {
+            log.warn(
+                    "cannot switch to the configured storage-backend {}; staying on {} until the next start: {}",
+                    move.to(),
+                    move.from(),
+                    failure.getMessage(),
+                    failure);
+        }
     }
 }

@@ -1,8 +1,6 @@
 package dev.quoin.backend.migration;
 
-import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.MoveCanceledException;
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveProgress.Step;
@@ -11,10 +9,8 @@ import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.backend.buffer.BatchQueue;
 import dev.quoin.backend.buffer.EngineWriter;
-import dev.quoin.backend.buffer.WriteBuffer;
 import dev.quoin.backend.buffer.WriterWork;
 import dev.quoin.backend.directory.Marker;
-import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.gocompat.errors.SafeCaller;
@@ -23,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -45,6 +42,9 @@ public final class Migration implements StoreMove {
 
     private static final long COMPACTION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** How long a canceled migration waits for its copier. */
+    private static final long CANCEL_SECONDS = 3;
+
     private enum Fate {
         OPEN,
         CANCELED,
@@ -63,6 +63,10 @@ public final class Migration implements StoreMove {
     /** Completed after {@link #ended}, so that {@link #await()} never waits for the tasks that follow the end. */
     private final CompletableFuture<@Nullable Void> notified = new CompletableFuture<>();
 
+    private final AtomicBoolean ending = new AtomicBoolean();
+    private volatile Runnable whenEnded = () -> {};
+    private volatile @Nullable Thread copierThread;
+    private volatile @Nullable Copier copier;
     private volatile @Nullable BackendException failure;
     private volatile String canceledFor = "";
 
@@ -105,33 +109,56 @@ public final class Migration implements StoreMove {
         this.report = new ProgressReport(listener);
     }
 
-    /** Starts the copier thread, which is never interrupted; {@code whenEnded} runs on it before the end is reported. */
-    public void start(Runnable whenEnded) {
-        Thread copier = new Thread(
-                () -> {
-                    Step end = run();
-                    try {
-                        whenEnded.run();
-                    } finally {
-                        report.step(end);
-                        ended.complete(report.latest());
-                        notified.complete(null);
-                    }
-                },
+    /** Starts the copier thread, which is never interrupted; {@code task} runs before the end is reported. */
+    public void start(Runnable task) {
+        whenEnded = task;
+        Thread thread = new Thread(
+                () -> end(SafeCaller.<@Nullable BackendException, RuntimeException>call(
+                        () -> {
+                            move();
+                            return null;
+                        },
+                        e -> e instanceof BackendException known
+                                ? known
+                                : new BackendException("backend migration failed: " + e, e))),
                 "backend-copier");
-        copier.setDaemon(true);
-        copier.start();
+        thread.setDaemon(true);
+        copierThread = thread;
+        thread.start();
     }
 
-    private Step run() {
-        if (SafeCaller.run(
-                this::move,
-                e -> failure = e instanceof BackendException known
-                        ? known
-                        : new BackendException("backend migration failed: " + e, e))) {
-            return Step.DONE;
+    /** Reports the end, unless that has been done. */
+    private void end(@Nullable BackendException cause) {
+        if (ending.getAndSet(true)) {
+            return;
         }
-        return failure instanceof MoveCanceledException ? Step.CANCELED : Step.FAILED;
+        failure = cause;
+        try {
+            whenEnded.run();
+        } finally {
+            report.step(
+                    cause == null ? Step.DONE : cause instanceof MoveCanceledException ? Step.CANCELED : Step.FAILED);
+            ended.complete(report.latest());
+            notified.complete(null);
+        }
+    }
+
+    /** Ends a canceled migration without its copier, if that does not return. The copier deletes its copy if it ever does. */
+    private void endWithoutCopier() {
+        SafeCaller.run(() -> ended.get(CANCEL_SECONDS, TimeUnit.SECONDS), late -> {
+            Thread thread = copierThread;
+            if (thread == null) {
+                return; // it sees the cancellation before it calls an engine
+            }
+            TimeoutException place = new TimeoutException("the copier has not returned");
+            place.setStackTrace(thread.getStackTrace());
+            log.warn("ending the canceled migration to {} without waiting for its copier", target.name(), place);
+            Copier left = copier;
+            end(canceled());
+            if (left != null) {
+                SafeCaller.run(left::abandon, e -> log.warn("cannot free what the copier holds", e));
+            }
+        });
     }
 
     @Override
@@ -151,7 +178,12 @@ public final class Migration implements StoreMove {
 
     @Override
     public boolean cancel() {
-        return fate.compareAndSet(Fate.OPEN, Fate.CANCELED) || fate.get() == Fate.CANCELED;
+        if (fate.compareAndSet(Fate.OPEN, Fate.CANCELED)) {
+            Thread watcher = new Thread(this::endWithoutCopier, "backend-canceler");
+            watcher.setDaemon(true);
+            watcher.start();
+        }
+        return isCanceled();
     }
 
     /** Cancels the migration; {@link #await()} then throws with the reason. */
@@ -196,14 +228,22 @@ public final class Migration implements StoreMove {
         return target;
     }
 
-    /** Runs a task on the copier thread after the end is reported, or at once if it has been. */
+    /** Runs a task after the end is reported, or at once if it has been. */
     public void afterwards(Runnable task) {
         var unused = notified.thenRun(task);
     }
 
-    private void checkGoingOn() throws BackendException {
-        if (fate.get() == Fate.CANCELED) {
-            throw new MoveCanceledException("the migration to " + target.name() + " was canceled" + canceledFor);
+    boolean isCanceled() {
+        return fate.get() == Fate.CANCELED;
+    }
+
+    private MoveCanceledException canceled() {
+        return new MoveCanceledException("the migration to " + target.name() + " was canceled" + canceledFor);
+    }
+
+    void checkGoingOn() throws BackendException {
+        if (isCanceled()) {
+            throw canceled();
         }
         BackendException broken = dependencies.queue().failure();
         if (broken != null) {
@@ -211,15 +251,12 @@ public final class Migration implements StoreMove {
         }
     }
 
-    /**
-     * Checks for cancellation and for free space before a piece of {@code nextBytes} is copied. The queue spills to disk with
-     * every target.
-     */
-    private void betweenPieces(TeeQueue tee, long nextBytes) throws BackendException {
+    /** Throws if the migration is canceled, and otherwise keeps it from being canceled. */
+    void seal() throws BackendException {
         checkGoingOn();
-        tee.sync();
-        long served = tee.addedBytes() + dependencies.queue().view().bufferedBytes();
-        dependencies.freeSpace().requireReserve(target.durable() ? nextBytes : 0, served);
+        if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
+            throw canceled();
+        }
     }
 
     /** Only a serving member compacts, and only it sets a checkpoint writer. */
@@ -236,7 +273,7 @@ public final class Migration implements StoreMove {
         }
     }
 
-    private boolean changesEngine() {
+    boolean changesEngine() {
         return !target.name().equals(from);
     }
 
@@ -274,116 +311,15 @@ public final class Migration implements StoreMove {
     }
 
     private void moveToNextDirectory() throws BackendException {
-        StoreDirectory directory = dependencies.directory();
-        Marker marker = directory.marker();
+        checkGoingOn();
+        Marker marker = dependencies.directory().marker();
         if (marker == null) {
             throw new BackendException("the backend marker is missing");
         }
-        String name = marker.next(target.name());
-        Changeover changeover =
-                new Changeover(dependencies, new Marker(name, configured == null ? marker.configured() : configured));
-        // Something may be left of an attempt that failed.
-        directory.remove(name);
-        boolean flipped = false;
-        try (TeeQueue tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX)) {
-            move(changeover, tee);
-            flipped = true;
-        } finally {
-            if (!flipped) {
-                changeover.giveUp();
-            }
-        }
-    }
-
-    private void move(Changeover changeover, TeeQueue tee) throws BackendException {
-        Backend to = changeover.open(target);
-        // A copier that hangs in the new engine never notices a cancellation, and its queue must not fill the disk.
-        Consumer<WriteBuffer> queueing = batch -> {
-            if (fate.get() != Fate.CANCELED) {
-                tee.add(batch);
-            }
-        };
-        Digest expected = copy(to, tee, queueing);
-        if (!trial.time().isZero()) {
-            expected = tryCopy(to, tee, queueing);
-        }
-        report.checking();
-        if (changesEngine() && target.durable()) {
-            to = changeover.reopen();
-        }
-        expected.verify(to, records -> {
-            report.checked(records);
-            betweenPieces(tee, 0);
-        });
-        report.catchingUp(tee.size());
-        CatchUp written = new CatchUp(tee, to, changesEngine());
-        written.run(batches -> {
-            report.behind(batches);
-            betweenPieces(tee, 0);
-        });
-        checkGoingOn();
-        if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
-            checkGoingOn();
-        }
-        dependencies
-                .writer()
-                .callAtBoundary(() -> dependencies.guard().flip(() -> {
-                    checkGoingOn();
-                    changeover.flip(written);
-                }));
-    }
-
-    private Digest copy(Backend to, TeeQueue tee, Consumer<WriteBuffer> queueing) throws BackendException {
-        SharedSnapshot pinned = dependencies.writer().pinAndTee(queueing);
-        try {
-            report.copying(pairs(pinned));
-            return new SnapshotCopy(new CopyProgress(tee)).copy(pinned.stored(), to);
-        } finally {
-            pinned.release();
-        }
-    }
-
-    /** Returns the store's digest at the end of the trial. The copy then has the same batches, and later ones are queued. */
-    private Digest tryCopy(Backend to, TeeQueue tee, Consumer<WriteBuffer> queueing) throws BackendException {
-        WriterWork.BoundaryTask goingOn = () -> {
-            report.trying();
-            betweenPieces(tee, 0);
-        };
-        CatchUp written = new CatchUp(tee, to, true);
-        written.run(batches -> goingOn.run());
-        SharedSnapshot pinned = new TrialWrites(target.name(), trial, written)
-                .run(dependencies.queue(), dependencies.writer(), queueing, goingOn);
-        try {
-            return Digest.of(pinned.stored(), records -> goingOn.run());
-        } finally {
-            pinned.release();
-        }
-    }
-
-    private static long pairs(SharedSnapshot snapshot) throws BackendException {
-        long pairs = 0;
-        for (Bucket bucket : Bucket.values()) {
-            pairs += snapshot.stored().count(bucket);
-        }
-        return pairs;
-    }
-
-    private final class CopyProgress implements SnapshotCopy.Progress {
-        private final TeeQueue tee;
-
-        CopyProgress(TeeQueue tee) {
-            this.tee = tee;
-        }
-
-        @Override
-        public void writing(long bytes) throws BackendException {
-            betweenPieces(tee, bytes);
-        }
-
-        @Override
-        public void copied(long keys, long bytes) throws BackendException {
-            report.copied(keys, bytes);
-            dependencies.limiter().acquire(bytes, () -> fate.get() == Fate.CANCELED);
-        }
+        String name = dependencies.directory().unclaimed(marker.next(target.name()));
+        Copier next = new Copier(
+                this, dependencies, report, new Marker(name, configured == null ? marker.configured() : configured));
+        copier = next;
+        next.run(trial);
     }
 }

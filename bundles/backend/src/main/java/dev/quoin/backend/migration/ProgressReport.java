@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks a migration's progress, and reports it to the listener. One thread writes, any reads. */
+/** Tracks a migration's progress, and reports it to the listener. The copier writes, and any thread reads or reports the end. */
 final class ProgressReport {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProgressReport.class);
@@ -40,7 +40,7 @@ final class ProgressReport {
         return latest;
     }
 
-    void step(Step next) {
+    synchronized void step(Step next) {
         step = next;
         report(true);
     }
@@ -70,7 +70,7 @@ final class ProgressReport {
     }
 
     /** Reports a trial as the first part of the check, which has no estimate. */
-    void trying() {
+    synchronized void trying() {
         copyEndedNanos = step == Step.COPY ? System.nanoTime() : copyEndedNanos;
         onTrial = true;
         step = Step.CHECK;
@@ -101,7 +101,10 @@ final class ProgressReport {
         report(false);
     }
 
-    private void report(boolean now) {
+    private synchronized void report(boolean now) {
+        if (latest.step().isEnd()) {
+            return; // a copier that was given up has woken
+        }
         long nanos = System.nanoTime();
         boolean due = now || nanos - reportedNanos >= REPORT_NANOS;
         latest = at(nanos);

@@ -46,7 +46,7 @@ final class TeeQueue implements AutoCloseable {
         this.memoryBytesMax = memoryBytesMax;
     }
 
-    /** Adds a sealed batch. Failing to spill must not harm the store, so {@link #poll} throws it to the copier instead. */
+    /** Adds a sealed batch. Failing to spill must not harm the store, so {@link #size} and {@link #poll} throw it to the copier instead. */
     synchronized void add(WriteBuffer batch) {
         if (failure != null || closed) {
             return;
@@ -98,15 +98,22 @@ final class TeeQueue implements AutoCloseable {
         }
     }
 
-    synchronized int size() {
+    /** Returns the number of queued batches. It throws if one is missing, so that nobody takes the rest for all. */
+    synchronized int size() throws BackendException {
+        checkUsable();
         return memory.size() + spilled.size();
+    }
+
+    /** Throws if a batch could not be queued. */
+    synchronized void checkUsable() throws BackendException {
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     /** Takes the oldest batch, with checksums; null if there is none. */
     synchronized @Nullable WriteBatch poll() throws BackendException {
-        if (failure != null) {
-            throw failure;
-        }
+        checkUsable();
         WriteBuffer batch = memory.pollFirst();
         if (batch != null) {
             memoryBytes -= batch.bytes();

@@ -4,37 +4,75 @@ import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.WriteBatch;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
- * Keeps the {@link Sizes} of an engine's store as batches are applied, and stores them with each batch in a {@link SizeRecord},
- * which its snapshots hide. A batch must have at most one operation for each key.
+ * Keeps the {@link Sizes} of an engine's store as batches are applied, and stores them with each batch in a {@link SizeRecord} and an
+ * {@link Inventory}, which its snapshots hide. A batch must have at most one operation for each key.
  */
 public final class MeasuredBackend extends ForwardingBackend {
 
     private SizeRecord record;
+    private Inventory inventory;
     private volatile Sizes sizes;
 
-    private MeasuredBackend(Backend engine, SizeRecord record, Sizes sizes) {
+    private MeasuredBackend(Backend engine, SizeRecord record, Inventory inventory, Sizes sizes) {
         super(engine);
         this.record = record;
+        this.inventory = inventory;
         this.sizes = sizes;
     }
 
-    /** Takes over an open engine. */
-    public static MeasuredBackend wrap(Backend engine) throws BackendException {
+    /**
+     * Takes over an open engine, without writing to it.
+     *
+     * @param syncedBatches the number of batches that the store is known to have had; 0 if an earlier release may have written it
+     *     since, which leaves the inventory out of date
+     * @throws DamagedStoreException if the store has less than it had
+     */
+    public static MeasuredBackend wrap(Backend engine, long syncedBatches) throws BackendException {
         try (BackendSnapshot state = engine.snapshot()) {
-            SizeRecord record = SizeRecord.of(state);
-            long inUse = record.revisionBytes;
+            SizeRecord stored = SizeRecord.read(state);
+            SizeRecord record =
+                    stored != null && stored.describes(state) ? stored : SizeRecord.count(state, Bucket.KEY);
+            if (stored != null && stored.exceeds(record)) {
+                throw lost(Inventory.difference(Bucket.KEY, record.revisions, stored.revisions));
+            }
+            Inventory found = new Inventory();
+            found.hasLastRevision = record.revisions > 0 && state.valueBytes(Bucket.KEY, record.lastRevision) >= 0;
+            long inUse = 0;
             for (Bucket bucket : Bucket.values()) {
-                if (bucket.inImages() && bucket != Bucket.KEY) {
-                    inUse += SizeRecord.count(state, bucket).revisionBytes;
+                if (bucket.inImages()) {
+                    SizeRecord counted = bucket == Bucket.KEY ? record : SizeRecord.count(state, bucket);
+                    inUse += counted.revisionBytes;
+                    found.add(bucket, counted.revisions);
                 }
             }
-            return new MeasuredBackend(engine, record, new Sizes(inUse, Math.max(inUse, record.total)));
+            Inventory expected = Inventory.decode(state.get(Bucket.LOCAL, Inventory.KEY));
+            found.batches = expected == null ? 0 : expected.batches;
+            if (found.batches < syncedBatches) {
+                throw lost("it has " + found.batches + " of the " + syncedBatches + " batches that were synced");
+            }
+            Optional<String> difference =
+                    expected == null || syncedBatches == 0 ? Optional.empty() : expected.difference(found);
+            if (difference.isPresent()) {
+                throw lost(difference.get());
+            }
+            return new MeasuredBackend(engine, record, found, new Sizes(inUse, Math.max(inUse, record.total)));
         }
+    }
+
+    private static DamagedStoreException lost(String finding) {
+        return new DamagedStoreException("the store does not hold what was written to it: " + finding);
+    }
+
+    /** Returns the number of batches that the store has taken. Only the thread that applies them may call this. */
+    public long batches() {
+        return inventory.batches;
     }
 
     /** The sizes after the last batch. Any thread. */
@@ -56,6 +94,7 @@ public final class MeasuredBackend extends ForwardingBackend {
             MeasuredBatch measured = new MeasuredBatch(batch, before);
             engine.apply(measured, durability);
             record = measured.recordAfter;
+            inventory = measured.inventoryAfter;
             sizes = measured.sizesAfter;
         }
     }
@@ -70,11 +109,12 @@ public final class MeasuredBackend extends ForwardingBackend {
         return sizes.inUse();
     }
 
-    /** A batch, and then the record that describes its result. An engine may replay it more than once. */
+    /** A batch, and then the records that describe its result. An engine may replay it more than once. */
     private final class MeasuredBatch implements WriteBatch {
         private final WriteBatch batch;
         private final BackendSnapshot before;
         private SizeRecord recordAfter = record;
+        private Inventory inventoryAfter = inventory;
         private Sizes sizesAfter = sizes;
 
         MeasuredBatch(WriteBatch batch, BackendSnapshot before) {
@@ -84,7 +124,7 @@ public final class MeasuredBackend extends ForwardingBackend {
 
         @Override
         public int size() {
-            return batch.size() + 1;
+            return batch.size() + 2;
         }
 
         @Override
@@ -94,6 +134,8 @@ public final class MeasuredBackend extends ForwardingBackend {
             sizesAfter = sizes.with(tally.inUse);
             byte[] last = tally.revisions == 0 ? new byte[0] : tally.lastRevision.clone();
             recordAfter = new SizeRecord(sizesAfter.total(), tally.revisionBytes, tally.revisions, last);
+            inventoryAfter = tally.held;
+            out.put(Bucket.LOCAL, Inventory.KEY, inventoryAfter.encode());
             out.put(Bucket.LOCAL, SizeRecord.KEY, recordAfter.encode());
         }
     }
@@ -102,6 +144,7 @@ public final class MeasuredBackend extends ForwardingBackend {
     private final class Tally implements WriteBatch.Visitor {
         private final BackendSnapshot before;
         private final WriteBatch.Visitor out;
+        private final Inventory held = inventory.next();
         private long inUse = sizes.inUse();
         private long revisionBytes = record.revisionBytes;
         private long revisions = record.revisions;
@@ -122,7 +165,7 @@ public final class MeasuredBackend extends ForwardingBackend {
         @Override
         public void append(Bucket bucket, byte[] key, byte[] value) throws BackendException {
             if (bucket == Bucket.LOCAL) {
-                // The hidden record may sort after it.
+                // The hidden records may sort after it.
                 out.put(bucket, key, value);
             } else {
                 added(bucket, key, value);
@@ -140,8 +183,9 @@ public final class MeasuredBackend extends ForwardingBackend {
             if (bucket.inImages()) {
                 change(bucket, 1, SizeRecord.bytes(key, value.length));
             }
-            if (bucket == Bucket.KEY && Arrays.compareUnsigned(key, lastRevision) > 0) {
+            if (bucket == Bucket.KEY && Arrays.compareUnsigned(key, lastRevision) >= 0) {
                 lastRevision = key;
+                held.hasLastRevision = true;
             }
         }
 
@@ -150,10 +194,14 @@ public final class MeasuredBackend extends ForwardingBackend {
             if (storedBytes >= 0) {
                 change(bucket, -1, -SizeRecord.bytes(key, storedBytes));
             }
+            if (bucket == Bucket.KEY && Arrays.equals(key, lastRevision)) {
+                held.hasLastRevision = false;
+            }
         }
 
         private void change(Bucket bucket, int records, long bytes) {
             inUse += bytes;
+            held.add(bucket, records);
             if (bucket == Bucket.KEY) {
                 revisions += records;
                 revisionBytes += bytes;

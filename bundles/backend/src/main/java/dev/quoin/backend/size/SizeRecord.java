@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The record {@code sizes} in {@link Bucket#LOCAL}, written with every batch, which saves a start from walking
  * {@link Bucket#KEY}. Its format is in {@code formats/store.md}.
  *
- * <p>Earlier releases write to a store without updating it. Revisions are only appended and deleted, so the record still holds if
+ * <p>Builds before 1.0.0 write to a store without updating it. Revisions are only appended and deleted, so the record still holds if
  * no revision follows {@code lastRevision} and their number is unchanged.
  */
 final class SizeRecord {
@@ -42,14 +42,14 @@ final class SizeRecord {
         this.lastRevision = lastRevision;
     }
 
-    static boolean is(Bucket bucket, byte[] key) {
-        return bucket == Bucket.LOCAL && Arrays.equals(key, KEY);
+    /** Returns the stored record, or null if it is missing or damaged. */
+    static @Nullable SizeRecord read(BackendSnapshot state) throws BackendException {
+        return decode(state.get(Bucket.LOCAL, KEY));
     }
 
-    /** The stored record; if it is missing, damaged or out of date, one computed from {@link Bucket#KEY}. */
-    static SizeRecord of(BackendSnapshot state) throws BackendException {
-        SizeRecord stored = decode(state.get(Bucket.LOCAL, KEY));
-        return stored != null && stored.describes(state) ? stored : count(state, Bucket.KEY);
+    /** Returns whether revisions are gone. A later revision shows that an early build has written, which may have compacted. */
+    boolean exceeds(SizeRecord found) {
+        return found.revisions < revisions && Arrays.compareUnsigned(found.lastRevision, lastRevision) <= 0;
     }
 
     /** Walks a bucket; the total size of the result is 0. */
@@ -72,7 +72,7 @@ final class SizeRecord {
         return (long) key.length + storedBytes - RecordChecksum.BYTES;
     }
 
-    private boolean describes(BackendSnapshot state) throws BackendException {
+    boolean describes(BackendSnapshot state) throws BackendException {
         byte[] next = Arrays.copyOf(lastRevision, lastRevision.length + 1);
         try (BackendSnapshot.Cursor later = state.scan(Bucket.KEY, next, null)) {
             return !later.next() && state.count(Bucket.KEY) == revisions;

@@ -4,13 +4,21 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreFiles;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An engine's state without its {@link SizeRecord}, so that a copy of the state computes its own sizes. */
+/** An engine's state without its {@link SizeRecord} and its {@link Inventory}, so that a copy of the state computes its own. */
 record WithoutSizeRecord(BackendSnapshot state) implements BackendSnapshot {
+    private static final List<byte[]> HIDDEN = List.of(SizeRecord.KEY, Inventory.KEY);
+
+    private static boolean hides(Bucket bucket, byte[] key) {
+        return bucket == Bucket.LOCAL && HIDDEN.stream().anyMatch(hidden -> Arrays.equals(hidden, key));
+    }
+
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException {
-        return SizeRecord.is(bucket, key) ? null : state.get(bucket, key);
+        return hides(bucket, key) ? null : state.get(bucket, key);
     }
 
     @Override
@@ -22,7 +30,12 @@ record WithoutSizeRecord(BackendSnapshot state) implements BackendSnapshot {
         return new Cursor() {
             @Override
             public boolean next() throws BackendException {
-                return stored.next() && (!SizeRecord.is(bucket, stored.key()) || stored.next());
+                while (stored.next()) {
+                    if (!hides(bucket, stored.key())) {
+                        return true;
+                    }
+                }
+                return false;
             }
 
             @Override
@@ -49,8 +62,11 @@ record WithoutSizeRecord(BackendSnapshot state) implements BackendSnapshot {
 
     @Override
     public long count(Bucket bucket) throws BackendException {
-        boolean hides = bucket == Bucket.LOCAL && state.get(bucket, SizeRecord.KEY) != null;
-        return state.count(bucket) - (hides ? 1 : 0);
+        long count = state.count(bucket);
+        for (byte[] key : HIDDEN) {
+            count -= bucket == Bucket.LOCAL && state.get(bucket, key) != null ? 1 : 0;
+        }
+        return count;
     }
 
     @Override

@@ -29,7 +29,7 @@ class GuardedFactoryTest {
 
     /** These do not reach the engine: the member has their results already, or implements them itself. */
     private static final Set<String> NOT_FORWARDED =
-            Set.of("name", "durable", "fileFormat", "format", "size", "throttle");
+            Set.of("name", "durable", "fileFormat", "keyBytesMax", "format", "size", "throttle");
 
     private final Set<Class<?>> checked = new HashSet<>();
     private String failing = "";

@@ -67,10 +67,7 @@ public abstract class BackendContract {
         byte[] longest = new byte[Math.min(backend.valueBytesMax(), 16 << 20)];
         new Random(7).nextBytes(longest);
         for (int i = 1; i <= 3; i++) {
-            byte[] key = revision(i, 0);
-            ContractBatch batch = new ContractBatch();
-            batch.put(Bucket.KEY, key, longest);
-            backend.apply(batch, Durability.SYNCED);
+            backend.apply(new ContractBatch().put(Bucket.KEY, revision(i, 0), longest), Durability.SYNCED);
         }
         if (factory().durable()) {
             reopen();
@@ -118,6 +115,15 @@ public abstract class BackendContract {
         return bytes;
     }
 
+    private byte[] value(Random random, int length) {
+        return bytes(random, Math.min(length, backend.valueBytesMax()));
+    }
+
+    @Test
+    void passesTheChecksOfAMember() throws BackendException {
+        MemberChecks.run(factory(), root.resolve("member"));
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
     void behavesLikeASortedMapUnderRandomBatches(long seed) throws BackendException {
@@ -134,7 +140,7 @@ public abstract class BackendContract {
             backend.apply(batch, random.nextInt(10) == 0 ? Durability.SYNCED : Durability.BUFFERED);
             String context = "seed " + seed + " round " + round;
             try (BackendSnapshot now = backend.snapshot()) {
-                compareSome(random, now, wanted, context);
+                wanted.assertSameInPlaces(random, now, RANDOM, context);
             }
             if (random.nextInt(20) == 0) {
                 pinned.add(backend.snapshot());
@@ -152,9 +158,9 @@ public abstract class BackendContract {
     }
 
     /** One operation on both; answers the greatest revision. */
-    private static long randomOperation(Random random, ContractBatch batch, SortedMaps wanted, long main) {
+    private long randomOperation(Random random, ContractBatch batch, SortedMaps wanted, long main) {
         int kind = random.nextInt(10);
-        byte[] value = bytes(random, random.nextInt(30) == 0 ? 20_000 : random.nextInt(200));
+        byte[] value = value(random, random.nextInt(30) == 0 ? 20_000 : random.nextInt(200));
         if (kind < 5) {
             byte[] key = revision(main + 1, 0);
             batch.append(Bucket.KEY, key, value);
@@ -178,19 +184,6 @@ public abstract class BackendContract {
             wanted.of(bucket).remove(key);
         }
         return main;
-    }
-
-    private static void compareSome(Random random, BackendSnapshot now, SortedMaps wanted, String context)
-            throws BackendException {
-        for (Bucket bucket : RANDOM) {
-            byte[] key = bytes(random, 1);
-            assertThat(now.get(bucket, key))
-                    .as(context)
-                    .isEqualTo(wanted.of(bucket).get(key));
-            wanted.assertSameRange(now, bucket, bytes(random, 1), bytes(random, 1), context);
-        }
-        byte[] from = revision(random.nextInt(100), 0);
-        wanted.assertSameRange(now, Bucket.KEY, from, revision(random.nextInt(5_000), 0), context);
     }
 
     private static void check(List<BackendSnapshot> pinned, List<SortedMaps> wanted, String context)
@@ -239,9 +232,9 @@ public abstract class BackendContract {
     @Test
     void keepsValuesOfAnyLength() throws BackendException {
         Random random = new Random(9);
-        List<byte[]> values = new ArrayList<>(List.of(bytes(random, 7 << 20), new byte[0]));
+        List<byte[]> values = new ArrayList<>(List.of(value(random, 7 << 20), new byte[0]));
         for (int i = 0; i < 600; i++) {
-            values.add(bytes(random, random.nextInt(1 << (2 + i % 15))));
+            values.add(value(random, random.nextInt(1 << (2 + i % 15))));
         }
         ContractBatch batch = new ContractBatch();
         for (int i = 0; i < values.size(); i++) {
@@ -338,7 +331,7 @@ public abstract class BackendContract {
         SortedMaps wanted = new SortedMaps();
         Random random = new Random(3);
         for (int i = 1; i <= 20; i++) {
-            byte[] value = bytes(random, 100_000);
+            byte[] value = value(random, 100_000);
             Thread.currentThread().interrupt();
             try {
                 backend.apply(

@@ -80,7 +80,8 @@ public abstract class FaultyDiskContract {
                 faults.fullAfter(writes);
                 assertThatThrownBy(() -> store.defragment(Long.MAX_VALUE, pairs -> {}))
                         .isInstanceOf(NoSpaceException.class);
-                assertThat(root.resolve("backend").toFile().list()).containsExactlyInAnyOrder("active", "faulty-1");
+                assertThat(root.resolve("backend").toFile().list())
+                        .containsExactlyInAnyOrder("active", "faulty-1", "faulty-1.synced");
             }
             faults.heal();
             StoreFixture.write(store, 1_001);

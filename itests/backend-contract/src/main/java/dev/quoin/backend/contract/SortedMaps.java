@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -91,5 +92,17 @@ public final class SortedMaps {
             }
             assertThat(found.next()).as("the end of %s, %s", bucket, context).isFalse();
         }
+    }
+
+    /** Compares a random key and range of each of these buckets, and a random range of the revisions. */
+    void assertSameInPlaces(Random random, BackendSnapshot now, Bucket[] among, String context)
+            throws BackendException {
+        for (Bucket bucket : among) {
+            byte[] key = BackendContract.bytes(random, 1);
+            assertThat(now.get(bucket, key)).as(context).isEqualTo(of(bucket).get(key));
+            assertSameRange(now, bucket, BackendContract.bytes(random, 1), BackendContract.bytes(random, 1), context);
+        }
+        byte[] from = BackendContract.revision(random.nextInt(100), 0);
+        assertSameRange(now, Bucket.KEY, from, BackendContract.revision(random.nextInt(5_000), 0), context);
     }
 }
