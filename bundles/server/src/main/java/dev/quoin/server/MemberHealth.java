@@ -39,6 +39,11 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public void read(Consumer<@Nullable MemberException> outcome) {
+        // The store's buffer takes writes for a while after its engine has stopped taking them, and reads go on.
+        if (member.state().store().writingMillis() > member.requestTimeoutMillis()) {
+            outcome.accept(new MemberException("the storage engine has not returned from a write"));
+            return;
+        }
         // A member whose disk hangs gets its read index, and then waits without a limit for the entries to be applied.
         CompletableFuture<@Nullable MemberException> first = new CompletableFuture<>();
         var unused = first.thenAccept(outcome);

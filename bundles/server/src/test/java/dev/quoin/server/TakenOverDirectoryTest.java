@@ -314,6 +314,27 @@ final class TakenOverDirectoryTest {
         assertThat(disk.list(SNAP)).contains("db.imported").doesNotContain("db");
     }
 
+    @Test
+    void theDatabaseOfAnEtcdThatWasStartedByMistakeDoesNotReplaceTheImportedOne() throws Exception {
+        write(newest, DATABASE);
+        KeptBackend backend = new KeptBackend();
+        assertHolds(backend);
+        byte[] imported = disk.bytes(SNAP.resolve("db.imported"));
+        write(older, DATABASE);
+        assertHolds(backend);
+        assertThat(disk.bytes(SNAP.resolve("db.imported"))).isEqualTo(imported);
+        assertThat(disk.list(SNAP)).contains("db.set-aside").doesNotContain("db");
+    }
+
+    @Test
+    void aStartDeletesOnlyItsOwnTemporaryFiles() throws Exception {
+        write(newest, DATABASE);
+        write(older, SNAP.resolve("tmp7"));
+        write(older, SNAP.resolve("tmp-copy.db"));
+        assertHolds(new KeptBackend());
+        assertThat(disk.list(SNAP)).contains("tmp-copy.db").doesNotContain("tmp7");
+    }
+
     /** An etcd that has run on the directory since has cut the log that the backend would need. */
     @Test
     void isTakenOverOnceMoreWhereTheBackendEndsBeforeTheSnapshot() throws Exception {

@@ -254,8 +254,15 @@ final class StoreReplacement {
         received.deleteUpTo(EVERY_INDEX);
         if (directory.hasEtcdDatabase(disk)) {
             // If it kept its name, this stale database would be imported again should the backend be lost.
-            LOG.atInfo().addKeyValue("path", directory.etcdDatabase()).log("renaming etcd's database to db.imported");
-            rename(directory.etcdDatabase(), directory.snap().resolve("db.imported"));
+            Path imported = directory.snap().resolve("db.imported");
+            // An etcd that was started by mistake leaves a database too, which must not replace the imported one.
+            Path kept = plan.source() == Source.ETCD_DATABASE || !disk.exists(imported)
+                    ? imported
+                    : directory.snap().resolve("db.set-aside");
+            LOG.atInfo()
+                    .addKeyValue("path", directory.etcdDatabase())
+                    .log("renaming etcd's database to " + kept.getFileName());
+            rename(directory.etcdDatabase(), kept);
             checkpoints.deleteBefore(plan.source() == Source.ETCD_DATABASE ? plan.index() : 0);
         } else if (disk.exists(directory.etcdDatabase())) {
             disk.delete(directory.etcdDatabase());

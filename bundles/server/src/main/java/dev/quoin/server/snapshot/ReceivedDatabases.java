@@ -144,7 +144,7 @@ public final class ReceivedDatabases {
     /** Deletes the incomplete transfers that a crash has left. Called before any snapshot is received. */
     public void deleteUnfinished() throws IOException {
         for (String name : disk.list(directory.snap())) {
-            if (name.startsWith(UNFINISHED)) {
+            if (name.matches(UNFINISHED + "[0-9]+(\\.snap\\.store|\\.tree)?")) {
                 disk.delete(directory.snap().resolve(name));
             }
         }
