@@ -135,14 +135,20 @@ public final class BundleInstall {
 
     /** Names every missing requirement. Conflicts between providers are left to {@link #start} to report. */
     private void resolve(List<Bundle> installed) throws OperationException {
-        FrameworkWiring wiring = wiring();
-        List<String> missing = new ArrayList<>();
         for (Bundle bundle : installed) {
             if (InstalledBundles.isFragment(bundle)) {
                 throw new OperationException(
                         InstalledBundles.name(bundle) + " is a fragment, which cannot be added to a running member",
                         "Add it with quoin-distribution.");
             }
+        }
+        FrameworkWiring wiring = wiring();
+        // Only the framework can decide. It lists what a singleton provides only once that is resolved.
+        if (wiring.resolveBundles(installed)) {
+            return;
+        }
+        List<String> missing = new ArrayList<>();
+        for (Bundle bundle : installed) {
             List<String> requirements = MissingRequirements.of(bundle, wiring);
             if (!requirements.isEmpty()) {
                 missing.add(InstalledBundles.name(bundle) + " cannot be resolved: missing "

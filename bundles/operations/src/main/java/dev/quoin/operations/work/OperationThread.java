@@ -1,10 +1,14 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.api.trial.Secrets;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.gocompat.os.FailureText;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -127,9 +131,24 @@ public final class OperationThread implements AutoCloseable {
                 () -> Optional.ofNullable(work.run(operation)).ifPresent(end -> operation.end(Outcome.DONE, end, "")),
                 thrown -> {
                     OperationException e = explained(operation, thrown);
-                    LOG.debug("operation failed", e);
+                    logCause(operation, thrown);
                     operation.end(Outcome.FAILED, deadlines.explain(e.reason()), e.advice());
                 });
+    }
+
+    /** Logs the stack trace of the exception that an operation has explained. A plugin's may quote a secret. */
+    private static void logCause(Operation operation, Throwable thrown) {
+        Throwable cause = thrown;
+        while (cause instanceof OperationException) {
+            cause = cause.getCause();
+        }
+        if (thrown instanceof OperationException && cause != null && !(cause instanceof MoveRefusedException)) {
+            StringWriter trace = new StringWriter();
+            cause.printStackTrace(new PrintWriter(trace));
+            LOG.atWarn()
+                    .addKeyValue("stacktrace", Secrets.mask(trace.toString()))
+                    .log(operation.name() + " failed with an exception");
+        }
     }
 
     /** An operation calls the services of the bundle that it changes, which may throw anything. */

@@ -140,6 +140,21 @@ final class InstallTest {
     }
 
     @Test
+    void aPluginIsInstalledTogetherWithASingletonLibrary(Server member) throws IOException {
+        Path library = ThirdParty.pack(
+                directory, "com.example.single;singleton:=true", "1", Map.of("Export-Package", "single"), Map.of());
+        Path plugin = ThirdParty.pack(directory, "com.example.user", "1", Map.of("Import-Package", "single"), Map.of());
+        assertThat(member.tryQuoin(
+                                "bundle", "install", unresolvable().toString(), plugin.toString(), library.toString())
+                        .text())
+                .contains("missing package not.there")
+                .doesNotContain("package single");
+        member.quoin("bundle", "install", plugin.toString(), library.toString());
+        member.quoin("bundle", "uninstall", "com.example.user");
+        member.quoin("bundle", "uninstall", "com.example.single");
+    }
+
+    @Test
     void whatTheMemberNeedsIsNotUninstalled(Server member) throws IOException {
         for (String name : List.of("wal", "server", "auth", "endpoint", "operations")) {
             assertRefused(member.tryQuoin("bundle", "uninstall", name), "the member needs dev.quoin." + name);
