@@ -133,6 +133,7 @@
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
             <quoin.rocksdb>${project.basedir}/../../bundles/backend.rocksdb/target/backend.rocksdb-${project.version}.jar</quoin.rocksdb>
+            <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <full>${full}</full>
           </systemPropertyVariables>
         </configuration>

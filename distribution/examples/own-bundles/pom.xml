@@ -6,7 +6,7 @@
   <packaging>pom</packaging>
   <modules>
     <module>starts</module>
-    <module>journal</module>
+    <module>lmdb</module>
     <module>greeter</module>
     <module>jsonfilter</module>
     <module>apikeys</module>

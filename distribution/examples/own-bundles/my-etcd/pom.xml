@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>com.example</groupId>
-      <artifactId>journal</artifactId>
+      <artifactId>lmdb</artifactId>
       <version>1.0.0</version>
     </dependency>
     <dependency>

@@ -90,11 +90,12 @@ public final class BadPlugin implements RequestFilter, Authenticator, HttpHandle
     public Backend open(Path directory) throws BackendException {
         Fault.at("engine start");
         Fault.whileArmed("engine fails");
-        Backend engine = WrongAnswers.open(delegate, directory, () -> Fault.wrongAnswer(directory));
+        Backend engine = Fault.missed(directory).isEmpty()
+                ? WrongAnswers.open(delegate, directory, () -> Fault.wrongAnswer(directory))
+                : MissedRecords.open(delegate, directory, Fault.missed(directory));
         return (Backend) Proxy.newProxyInstance(
                 Backend.class.getClassLoader(), new Class<?>[] {Backend.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("apply")
-                            && Thread.currentThread().getName().equals("backend-writer")) {
+                    if (method.getName().equals("apply") && Fault.isWriteOfClients()) {
                         Fault.at("engine request");
                         Fault.whileArmed("engine fails");
                     }

@@ -35,8 +35,20 @@ public final class Fault implements BundleActivator {
         boolean due = PLANNED.startsWith("engine examination")
                 || (PLANNED.startsWith("engine copy")
                         && store.getFileName().toString().startsWith("bad-"))
-                || (PLANNED.startsWith("engine trial")
-                        && Thread.currentThread().getName().equals("backend-writer"));
+                || (PLANNED.startsWith("engine trial") && isWriteOfClients());
+        return due ? PLANNED.substring(PLANNED.lastIndexOf(' ') + 1) : "";
+    }
+
+    /** Returns whether the engine is taking the clients' writes: in a switch after the copy, or with the store. */
+    static boolean isWriteOfClients() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().matches(".*[.](CatchUp|EngineWriter)")));
+    }
+
+    /** Returns which of the stored records this version misses: all, some, newest or users; or the empty string. */
+    static String missed(Path store) {
+        boolean due = PLANNED.startsWith("engine update")
+                && store.getFileName().toString().startsWith("bad-");
         return due ? PLANNED.substring(PLANNED.lastIndexOf(' ') + 1) : "";
     }
 

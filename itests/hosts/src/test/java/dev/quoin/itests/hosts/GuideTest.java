@@ -46,8 +46,9 @@ final class GuideTest {
     void needsOnlyAJdkAndTheArchive() throws Exception {
         List<Guide.Step> steps = new ArrayList<>(page().from(WITHOUT_MAVEN).steps());
         assertThat(steps).hasSize(3).noneMatch(step -> step.commands().contains("mvn"));
-        // The other examples compile against the same jars.
-        steps.add(new Guide.Step("javac -proc:none -cp \"$jars\" -d all $(find */src/main -name '*.java')\n", null));
+        // The other examples compile against the same jars, except the one that embeds a library.
+        steps.add(new Guide.Step(
+                "javac -proc:none -cp \"$jars\" -d all $(find */src/main -name '*.java' ! -path 'lmdb/*')\n", null));
         Path archive = Distribution.HOME.resolveSibling("quoin-" + HostProject.quoinVersion() + ".tar.gz");
         run(copy(), "QUOIN_ARCHIVE='" + archive + "'\nPATH=$JAVA_HOME/bin:$PATH\n", steps);
     }

@@ -81,6 +81,7 @@ final class DeployBadPluginsTest {
                 .forEach(fault -> rows.add("engine examination " + fault));
         Stream.of("loses", "reorders", "truncates", "forgets").forEach(fault -> rows.add("engine copy " + fault));
         Stream.of("loses", "keeps", "truncates").forEach(fault -> rows.add("engine trial " + fault));
+        Stream.of("all", "some", "newest", "users").forEach(lost -> rows.add("engine update " + lost));
         return Stream.concat(
                         rows.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
                         Stream.of(
@@ -91,6 +92,10 @@ final class DeployBadPluginsTest {
 
     private void deploy(String row) throws IOException {
         long began = System.nanoTime();
+        boolean update = row.startsWith("engine update");
+        if (update) {
+            deployer.succeeds("apply", bundle.file(1, "", "engine: bad, trial: 0s"));
+        }
         CompletableFuture<String> apply = startApply(row);
         if (row.equals("engine trial keeps")) {
             // Only a compaction deletes revisions.
@@ -125,18 +130,22 @@ final class DeployBadPluginsTest {
         assertThat(error).containsPattern(cause(row)).contains(needsRestart ? "restart" : "It was rolled back");
         assertThat(victim.quoin("bundles")).containsPattern("com.example.bad +1.0.0");
         assertThat(victim.print("get", "--prefix", "forbidden/", ROOT)).isEmpty();
-        if (row.matches("engine (examination|copy|trial) .*")) {
-            assertNothingLost(victim);
+        if (update) {
+            assertThat(victim.log()).doesNotContain("rebuilding the backend");
+            assertNothingLost(victim, "bad");
+            deployer.succeeds("apply", bundle.file(1, "", "engine: xodus, trial: 0s"));
+        } else if (row.matches("engine (examination|copy|trial) .*")) {
+            assertNothingLost(victim, "xodus");
         }
         System.out.println("The row '" + row + "' passed in "
                 + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
     }
 
     /** The restart empties the member's caches. */
-    private void assertNothingLost(Server victim) throws IOException {
+    private void assertNothingLost(Server victim, String engine) throws IOException {
         victim.restart();
         load.takeFailures();
-        assertThat(victim.quoin("backend", "list")).containsPattern("xodus +yes");
+        assertThat(victim.quoin("backend", "list")).containsPattern(engine + " +yes");
         String revision = "--rev=" + revision();
         Set<String> hashes = new HashSet<>();
         for (Server member : cluster.members()) {
@@ -185,6 +194,7 @@ final class DeployBadPluginsTest {
             case "throws" -> "IllegalStateException";
             case "loses", "keeps", "reorders", "truncates", "forgets" ->
                 row.contains("examination") ? "failed its examination" : "the copy differs from the store";
+            case "all", "some", "newest", "users" -> "cannot read what the previous one has stored";
             case "lacks" -> "com.example.codec.Hex";
             // A blocked event loop may be the one that answers the other members.
             case "hangs", "blocks" ->

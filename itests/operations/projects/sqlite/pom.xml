@@ -5,8 +5,14 @@
     <artifactId>parts</artifactId>
     <version>1.0.0</version>
   </parent>
-  <artifactId>journal</artifactId>
+  <artifactId>sqlite</artifactId>
   <dependencies>
+    <!-- It is a bundle, and is installed beside the engine. -->
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>3.50.3.0</version>
+    </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>backend-contract</artifactId>

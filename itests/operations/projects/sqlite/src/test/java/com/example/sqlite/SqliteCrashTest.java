@@ -1,12 +1,12 @@
-package com.example.journal;
+package com.example.sqlite;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.backend.contract.CrashContract;
 
-class JournalCrashTest extends CrashContract {
+class SqliteCrashTest extends CrashContract {
 
     @Override
     protected BackendFactory factory() {
-        return new JournalFactory();
+        return new SqliteFactory();
     }
 }

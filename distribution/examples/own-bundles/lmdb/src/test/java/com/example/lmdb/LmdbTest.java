@@ -1,12 +1,12 @@
-package com.example.journal;
+package com.example.lmdb;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.backend.contract.BackendContract;
 
-class JournalTest extends BackendContract {
+class LmdbTest extends BackendContract {
 
     @Override
     protected BackendFactory factory() {
-        return new JournalFactory();
+        return new LmdbFactory();
     }
 }
