@@ -106,7 +106,7 @@ final class BundleOperations implements Operations, StatusProblems {
         String absence = tools.missing.fullReason();
         String step = tools.tracker.waitingFor();
         if (!step.isEmpty()) {
-            return absence.isEmpty() ? "starting: " + step : absence + "; " + step;
+            return absence.isEmpty() ? (tools.tracker.hasCaughtUp() ? "" : "starting: ") + step : absence + "; " + step;
         }
         if (!absence.isEmpty()) {
             return absence;

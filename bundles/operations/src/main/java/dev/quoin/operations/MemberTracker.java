@@ -142,6 +142,11 @@ final class MemberTracker {
         return present == null ? List.of() : present.filters();
     }
 
+    boolean hasCaughtUp() {
+        Member present = member;
+        return present != null && present.serving();
+    }
+
     /** What a starting member waits for, else the empty string. */
     String waitingFor() {
         Member present = member;

@@ -44,12 +44,14 @@ final class BundleMember implements Member, GatedMember, AutoCloseable {
 
     @Override
     public boolean serving() {
-        return supervisor.status().serving() != null;
+        return supervisor.status().caughtUp() != null;
     }
 
     @Override
     public String waitingFor() {
-        return supervisor.status().waitingFor();
+        EtcdServer server = supervisor.status().running();
+        String apart = server == null ? "" : server.apart();
+        return apart.isEmpty() ? supervisor.status().waitingFor() : apart;
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
@@ -90,13 +89,7 @@ final class EtcdServer implements AutoCloseable {
         state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options, checks);
         state.identify(release, booted.remote());
         peers = new PeerPath(
-                settings,
-                dependencies,
-                booted,
-                state,
-                checkpoints,
-                toldBy -> removedFromCluster(),
-                this::heardOtherLeader);
+                settings, dependencies, booted, state, checkpoints, this::toldOfRemoval, this::heardOtherLeader);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus, observer::fatal);
 
@@ -107,7 +100,8 @@ final class EtcdServer implements AutoCloseable {
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         MemberContext context = state.context(options, level, dependencies, headers, quota, loop(), peers);
-        services = new Services(context, state, txns, slow, peers.traffic(), new MembershipListener());
+        services =
+                new Services(context, state, txns, slow, peers.traffic(), booted, new MembershipEvents(this, observer));
 
         RequestPipeline pipeline = services.pipeline();
         Integrity.State checked = new Integrity.State(
@@ -139,11 +133,12 @@ final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Compares the data with the other members' before it is served, if the initial corruption check is enabled. May take long.
+     * Checks that no other process runs as this member, and compares the data with the other members' if that is enabled. May take long.
      *
      * @throws BootException if another member has other data at the same revision
      */
     void checkData() throws IOException, BootException {
+        services.automatic().checkStart();
         if (options.cluster().initialCorruptCheck() && !integrity.agreesWithPeers()) {
             throw new BootException("checkInitialHashKV failed: " + MemberIds.hex(headers.memberId())
                     + " found data inconsistency with peers");
@@ -207,9 +202,14 @@ final class EtcdServer implements AutoCloseable {
         return options.requestTimeoutMillis();
     }
 
-    /** Whether clients may be served. */
+    /** Whether the member has caught up. It then serves clients unless it is {@link #apart}. */
     boolean ready() {
-        return events.ready();
+        return services.automatic().hasDecided();
+    }
+
+    /** Why the member is apart from its cluster, or the empty string. */
+    String apart() {
+        return services.automatic().apart();
     }
 
     boolean closed() {
@@ -220,6 +220,8 @@ final class EtcdServer implements AutoCloseable {
     String waitingFor() {
         if (ready()) {
             return "";
+        } else if (events.ready()) {
+            return "asking the listed members that its cluster lacks";
         }
         long applied = state.applied().get();
         long committed = loop().committed();
@@ -323,6 +325,10 @@ final class EtcdServer implements AutoCloseable {
         }
     }
 
+    void removed() {
+        events.removed();
+    }
+
     private void fence() {
         consensus.fence();
         services.fence();
@@ -332,8 +338,8 @@ final class EtcdServer implements AutoCloseable {
         services.automatic().heardOtherLeader(what);
     }
 
-    private void removedFromCluster() {
-        events.removed();
+    private void toldOfRemoval(long sender) {
+        services.automatic().toldOfRemoval(sender);
     }
 
     private IndexSaver indexSaver(KeptIndex kept, MemberDependencies dependencies) {
@@ -373,22 +379,5 @@ final class EtcdServer implements AutoCloseable {
                 services.pipeline().proposals(),
                 events,
                 slow);
-    }
-
-    private final class MembershipListener implements AutomaticMembership.Listener {
-        @Override
-        public void removed() {
-            removedFromCluster();
-        }
-
-        @Override
-        public void reopen() {
-            observer.reopen();
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            observer.fatal(cause);
-        }
     }
 }

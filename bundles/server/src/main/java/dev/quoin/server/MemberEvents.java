@@ -59,6 +59,9 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         /** The member serves. */
         void ready();
 
+        /** The member no longer serves, until the next {@link #ready}. */
+        default void apart() {}
+
         /** The member must stop. Called on any of its threads. */
         void fatal(Throwable cause);
 
@@ -115,6 +118,11 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     }
 
     @Override
+    public boolean logIsOutdated() {
+        return services.automatic().logIsOutdated();
+    }
+
+    @Override
     public void fatal(String what, Throwable cause) {
         if (dead.compareAndSet(false, true)) {
             LOG.atError().setCause(cause).log(what);
@@ -167,7 +175,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     }
 
     /**
-     * Whether clients may be served. The backend and the commit index are written late, so the state on disk may be older than
+     * Whether the member has caught up. The backend and the commit index are written late, so the state on disk may be older than
      * what was acknowledged. Only an entry proposed since this start, once applied, proves that the member has caught up.
      */
     boolean ready() {
@@ -201,6 +209,6 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         }
         ready = true;
         services.cluster().monitorVersion();
-        observer.ready();
+        services.automatic().caughtUp();
     }
 }

@@ -64,6 +64,16 @@ record MemberHealth(EtcdServer member) implements Health {
     }
 
     @Override
+    public String membershipWarning() {
+        return member.services().automatic().warning();
+    }
+
+    @Override
+    public boolean apart() {
+        return !member.apart().isEmpty();
+    }
+
+    @Override
     public String growthWarning() {
         return member.services().kv().growth().warning();
     }

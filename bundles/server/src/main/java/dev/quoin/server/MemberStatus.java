@@ -41,6 +41,14 @@ final class MemberStatus implements RequestSource {
     @Override
     public @Nullable MemberRequests serving() {
         EtcdServer server = running;
+        return server != null && server.ready() && server.apart().isEmpty()
+                ? server.services().requests()
+                : null;
+    }
+
+    @Override
+    public @Nullable MemberRequests caughtUp() {
+        EtcdServer server = running;
         return server != null && server.ready() ? server.services().requests() : null;
     }
 

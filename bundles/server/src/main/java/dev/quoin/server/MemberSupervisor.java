@@ -342,6 +342,11 @@ final class MemberSupervisor {
             submit(this::announce, 0);
         }
 
+        @Override
+        public void apart() {
+            submit(() -> withdraw.run(), 0);
+        }
+
         private void announce() {
             if (!is(State.RUNNING)) {
                 return;

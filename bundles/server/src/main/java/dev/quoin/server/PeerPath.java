@@ -10,6 +10,7 @@ import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.NoPeers;
@@ -58,7 +59,8 @@ final class PeerPath implements AutoCloseable {
             ReplicatedState state,
             Checkpoints checkpoints,
             Peers.Removal removal,
-            Consumer<String> otherLeader) {
+            Consumer<String> otherLeader)
+            throws IOException {
         this.options = settings.options();
         this.dependencies = dependencies;
         // Keeping booted itself would keep its entries and its v2 tree on the heap.
@@ -69,9 +71,14 @@ final class PeerPath implements AutoCloseable {
         traffic = new AppendTraffic(options.name(), booted.memberId(), dependencies.clock());
 
         MemberInquiry inquiry = new MemberInquiry(requests(), booted.clusterId(), options.inquiryTimeout());
+        boolean wasForced = new MembershipFiles(options.directory(), dependencies.disk())
+                .forks().stream()
+                        .anyMatch(fork ->
+                                fork.member() == memberId && !fork.leftBehind().isEmpty());
         UnknownSenders unknown = new UnknownSenders(
                 memberId,
                 clusterId,
+                wasForced,
                 booted.memberIds(dependencies.rafts()),
                 state.membership(),
                 inquiry,

@@ -74,7 +74,6 @@ final class ServerLifecycle {
             EtcdRelease release = booted.release(options);
             StateChecks checks = new StateChecks(options, release, dependencies);
             checks.checkDirectory(booted);
-            AutomaticMembership.refuseDuplicate(booted, options, dependencies);
             observer.identified(
                     release,
                     booted.clusterVersion()

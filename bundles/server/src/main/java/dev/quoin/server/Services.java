@@ -7,6 +7,7 @@ import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
+import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
@@ -53,6 +54,7 @@ final class Services {
             TxnApplier txns,
             SlowRequests slow,
             AppendTraffic traffic,
+            Booted booted,
             AutomaticMembership.Listener listener)
             throws IOException {
         this.member = member;
@@ -61,7 +63,8 @@ final class Services {
 
         pipeline = new RequestPipeline(member, authorizer);
         cluster = new ClusterModule(member, pipeline, allowed);
-        automatic = new AutomaticMembership(member, pipeline, cluster.promotions(), listener);
+        automatic =
+                new AutomaticMembership(member, pipeline, cluster.promotions(), authorizer.store(), booted, listener);
         auth = new AuthModule(member, pipeline, authorizer, cluster.protocols());
         kv = new KvModule(member, pipeline, txns, slow);
         leases = new LeaseModule(member, pipeline, cluster.protocols());

@@ -48,7 +48,7 @@ public interface Member {
 
     /**
      * Returns whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
-     * Before that its state may be older than what it has acknowledged, so it refuses every request.
+     * Before that its state may be older than what it has acknowledged, so it refuses every request. A member that is apart from its cluster has caught up too, but serves only its status, a snapshot and a login.
      */
     default boolean serving() {
         return true;
@@ -56,7 +56,7 @@ public interface Member {
 
     /**
      * Returns what a starting member waits for, such as {@link #WAITING_FOR_LEADER}. It is empty if the member serves, has failed or is
-     * stopping: requests do not wait for it then.
+     * stopping: requests do not wait for it then. A member that is apart from its cluster returns the reason, and requests do not wait for it either.
      */
     default String waitingFor() {
         return "";

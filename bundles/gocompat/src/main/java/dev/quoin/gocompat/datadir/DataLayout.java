@@ -49,6 +49,7 @@ public final class DataLayout {
     public static final String JOINING = "joining";
     public static final String DEPARTURE = "departure";
     public static final String FORCED = "forced";
+    public static final String FORKS = "forks";
 
     // Builds before 1.0.0 have these four in place of the state file.
     public static final String FENCED = "fenced";

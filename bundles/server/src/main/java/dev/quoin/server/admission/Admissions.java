@@ -22,7 +22,6 @@ import dev.quoin.server.membership.ConfChangeRules;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
-import dev.quoin.server.membership.PeerUrls;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
@@ -31,7 +30,6 @@ import dev.quoin.server.service.cluster.Promotions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,8 +50,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Admissions {
     private static final int REQUESTS_MAX = 64;
-    private static final int BODY_BYTES_MAX = 64 << 10;
-    private static final int URLS_MAX = 16;
     private static final String BUSY = "another membership change is under way";
     private static final Logger LOG = LoggerFactory.getLogger(Admissions.class);
 
@@ -80,19 +76,12 @@ final class Admissions {
 
     /** Responds with the obstacle, or with an empty text after a change. */
     void handle(HttpRequest request, HttpResponder responder, AuthRequests auth) {
-        if (Responses.refusedMethod(request, responder, "POST")) {
+        PeerState claim = own.claim(request, responder);
+        if (claim == null) {
             return;
         }
-        Optional<PeerState> claim =
-                request.body().length > BODY_BYTES_MAX ? Optional.empty() : PeerState.parse(request.body());
-        ClusterMember newcomer = claim.map(PeerState::self).orElse(null);
-        if (newcomer == null
-                || newcomer.id() == 0
-                || !newcomer.started()
-                || newcomer.peerUrls().size() > URLS_MAX
-                || !PeerUrls.valid(newcomer.peerUrls(), member.membership().clusterVersion())) {
-            Responses.refuse(responder, 400, Map.of(), "the request has no valid member ID, name and peer URLs");
-        } else if (!own.admits()) {
+        ClusterMember newcomer = claim.self();
+        if (!own.admits()) {
             Responses.refuse(responder, 503, Map.of(), "this member does not serve as a voter with --members");
         } else if (!requests.tryAcquire()) {
             Responses.refuse(responder, 429, Map.of(), BUSY);
@@ -100,7 +89,7 @@ final class Admissions {
             var unused = authorize(newcomer, request, auth)
                     .thenCompose(done -> reach(newcomer, newcomer.peerUrls()))
                     .thenCompose(done -> confirmQuorum())
-                    .thenCompose(done -> advance(newcomer, claim.orElseThrow().hasData()))
+                    .thenCompose(done -> advance(newcomer, claim.hasData()))
                     .whenComplete((done, failure) -> {
                         requests.release();
                         responder.respond(
@@ -173,7 +162,8 @@ final class Admissions {
                     .collect(Collectors.joining(" or "));
             return Refusal.because(
                     switch (wait.obstacle()) {
-                        case PEER_URL_TAKEN -> others + " has this member's peer URL";
+                        case PEER_URL_TAKEN ->
+                            others + " has this member's peer URL, and is removed when no running voter lists its name";
                         case TOO_MANY_LEARNERS ->
                             "too many learner members in cluster; " + others + " must first be promoted or removed";
                     });
@@ -226,7 +216,7 @@ final class Admissions {
             if (!pipeline.connections().quorumSince(pipeline.connections().now(), rest)) {
                 return Refusal.because("too few voting members are connected to remove " + old.describe());
             }
-            LOG.warn("removing {}, which does not answer, and is in the way of --members", old.describe());
+            LOG.warn("removing {}, which does not answer, so that the voters follow --members", old.describe());
             return propose(ConfChangeType.REMOVE_NODE, old.id(), Removal.REPLACED.note());
         });
     }

@@ -1,11 +1,13 @@
 package dev.quoin.server.admission;
 
+import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.server.AuthRequests;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
+import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
@@ -15,6 +17,8 @@ import dev.quoin.server.service.cluster.Promotions;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the rest of the server knows of {@code --members} and {@code --join}. For a member with neither, it only answers the others. */
 public final class AutomaticMembership {
@@ -26,10 +30,18 @@ public final class AutomaticMembership {
     private final OwnState own;
     private final Admissions admissions;
     private final Departures departures;
+    private final OwnHistory history;
+    private final ReachCheck reach;
+    private final UnlistedVoters unlisted;
+    private final StartCheck startCheck;
     private final OwnMembership ownMembership;
+    private final MemberExecutors.Timer timer;
 
     /** Carries out what this package decides about a run of the member. Any thread. */
     public interface Listener {
+
+        /** The member begins or ceases to serve clients. */
+        void serves(boolean now);
 
         /** The member has learned that it was removed from its cluster. */
         void removed();
@@ -40,15 +52,26 @@ public final class AutomaticMembership {
         void failed(Throwable cause);
     }
 
-    public AutomaticMembership(MemberContext member, RequestPipeline pipeline, Promotions promotions, Listener listener)
+    public AutomaticMembership(
+            MemberContext member,
+            RequestPipeline pipeline,
+            Promotions promotions,
+            AuthStore auth,
+            Booted booted,
+            Listener listener)
             throws IOException {
         this.member = member;
         MembershipFiles files = new MembershipFiles(
                 member.options().directory(), member.dependencies().disk());
-        own = new OwnState(member, files.founders(member.clusterId()));
+        own = new OwnState(member, auth, files, booted.isJustRestored());
         admissions = new Admissions(member, pipeline, promotions, own);
         departures = new Departures(member, pipeline, own, files, listener);
-        ownMembership = new OwnMembership(member, pipeline, own, departures);
+        history = new OwnHistory(member, pipeline, own, departures, listener);
+        reach = new ReachCheck(member, own);
+        unlisted = new UnlistedVoters(member, pipeline.connections(), own, admissions);
+        startCheck = new StartCheck(member, own, files, booted);
+        ownMembership = new OwnMembership(member, pipeline, own, departures, history, reach);
+        timer = pipeline.timer();
     }
 
     /** Sets obsolete data aside. For a member with {@code --members} and without data, returns the search for its cluster. */
@@ -65,19 +88,48 @@ public final class AutomaticMembership {
         return Optional.of(new ClusterSearch(options, dependencies));
     }
 
-    /** Throws if this member runs elsewhere already. Call it before the transport opens. */
-    public static void refuseDuplicate(Booted booted, MemberOptions options, MemberDependencies dependencies)
-            throws IOException {
-        new ObsoleteData(options, dependencies).refuseDuplicate(booted);
-    }
-
     static boolean isEnabled(MemberOptions options, MemberDependencies dependencies) {
         return options.isListed() || dependencies.discovery().joinSettings().isSet();
+    }
+
+    /** Throws if this member's ID is in use elsewhere. Call it before the transport opens. */
+    public void checkStart() throws IOException, BootException {
+        startCheck.run();
     }
 
     public void start(BooleanSupplier caughtUp) {
         own.start(caughtUp);
         ownMembership.start();
+        if (member.options().isListed()) {
+            timer.every(OwnMembership.ROUND_MILLIS, unlisted::check);
+        }
+    }
+
+    /** Reports that the member has applied an entry of its own from this start. The listener learns when it may serve. */
+    public void caughtUp() {
+        history.caughtUp();
+        if (!history.hasDecided()) {
+            ownMembership.askSoon();
+        }
+    }
+
+    /** Returns whether the member has caught up, and knows whether it is {@link #apart}. Any thread. */
+    public boolean hasDecided() {
+        return history.hasDecided();
+    }
+
+    /** Returns why the member serves no client although it may have a leader, or the empty string. Any thread. */
+    public String apart() {
+        Standing standing = history.standing();
+        return standing.serves() ? "" : standing.reason();
+    }
+
+    /** Returns where the cluster differs from the list although this member can serve, or the empty string. Any thread. */
+    public String warning() {
+        Standing standing = history.standing();
+        return Stream.of(unlisted.warning(), standing.serves() ? standing.reason() : "")
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
     public void stop() {
@@ -89,6 +141,7 @@ public final class AutomaticMembership {
         switch (request.path()) {
             case PeerState.PATH -> own.handle(request, responder);
             case PeerSurvey.JOIN_PATH -> admissions.handle(request, responder, auth);
+            case ReachCheck.PATH -> reach.handle(request, responder);
             default -> {
                 return false;
             }
@@ -116,9 +169,20 @@ public final class AutomaticMembership {
         departures.afterRemoval(stayOut);
     }
 
-    /** A single voter gives way to a cluster that has a quorum and counts it as a member. Among several voters, it is unknown who is right. */
+    public void toldOfRemoval(long sender) {
+        departures.toldOfRemoval(sender);
+    }
+
+    /** The log lacks entries that this member has acknowledged. Returns whether the member joins anew. */
+    public boolean logIsOutdated() {
+        return departures.logIsOutdated();
+    }
+
+    /** Without a list, a single voter stops for a cluster that has a quorum and counts it as a member. Among several, it is unknown who is right. */
     public void heardOtherLeader(String what) {
-        if (member.loop().leading() && member.membership().voters().size() == 1) {
+        if (member.options().isListed()) {
+            history.heardOtherLeader();
+        } else if (member.loop().leading() && member.membership().voters().size() == 1) {
             departures.obsolete(what);
         }
     }

@@ -1,5 +1,6 @@
 package dev.quoin.server.admission;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.ClusterLookup;
@@ -10,11 +11,13 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.WaitLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -73,11 +76,18 @@ public final class ClusterSearch {
         state = state(kept.isPresent() ? kept.getAsLong() : drawId(), 0);
     }
 
-    /** Says what to do about a cluster that has no leader. */
-    static String lostQuorumAdvice(MemberOptions options) {
-        return "If a majority of the members has lost its data, run 'touch "
-                + options.directory().forceRequest()
-                + "' on one member that has its data, with the path of that member's data directory; writes that it has not received are lost";
+    /** Says what to do about a cluster that has no leader, and of which these members have their data. */
+    static String lostQuorumAdvice(List<PeerState> survivors) {
+        PeerState newest = Collections.max(
+                survivors,
+                Comparator.comparingLong(
+                                (PeerState state) -> state.details().writes().revision())
+                        .thenComparingLong(state -> state.details().logTerm())
+                        .thenComparingLong(state -> state.details().logIndex())
+                        .thenComparing(state -> state.self().name(), Comparator.reverseOrder()));
+        return PeerSurvey.oneLine("If a majority of the members has lost its data, run 'touch "
+                + newest.details().forceRequest() + "' on " + newest.self().name()
+                + ", which has the newest data of the running members; writes that it has not received are lost");
     }
 
     /** Returns what this member reports to the others. Any thread. */
@@ -130,7 +140,7 @@ public final class ClusterSearch {
                 .toList();
         if (!running.isEmpty()) {
             state = state(state.self().id(), 0);
-            return join(running, known);
+            return join(running, known, answers);
         }
         return unknown.isEmpty()
                 ? bootstrap(known)
@@ -150,6 +160,12 @@ public final class ClusterSearch {
     }
 
     private Optional<ListedPlace> bootstrap(List<PeerSurvey.Answer> all) {
+        Path setAside = options.directory().root().resolve(DataLayout.SET_ASIDE);
+        if (dependencies.disk().exists(setAside)) {
+            return waitFor("no listed member has data, but " + setAside
+                    + " has. To go on with it, stop this member, rename it to " + DataLayout.MEMBER
+                    + " and delete snap/" + DataLayout.DEPARTURE + " in it. To begin an empty cluster, delete it");
+        }
         long id = state.self().id();
         List<ClusterMember> founders = all.stream()
                 .map(answer -> {
@@ -173,13 +189,26 @@ public final class ClusterSearch {
                     + "; check that all members have the same --members, and can reach each other");
         }
         LOG.info("all listed members report that they have no data; bootstrapping a new cluster");
-        return Optional.of(new ListedPlace(id, new RemoteCluster(clusterId, founders, Optional.empty()), true));
+        return Optional.of(
+                new ListedPlace(id, new RemoteCluster(clusterId, founders, Optional.empty()), true, List.of()));
     }
 
-    private Optional<ListedPlace> join(List<PeerState> running, List<PeerSurvey.Answer> known)
+    private Optional<ListedPlace> join(
+            List<PeerState> running, List<PeerSurvey.Answer> known, List<PeerSurvey.Answer> all)
             throws IOException, BootException {
         long id = state.self().id();
-        if (running.stream().anyMatch(one -> running.stream().anyMatch(one::isApartFrom))) {
+        PeerState best = Collections.max(
+                running,
+                Comparator.comparing((PeerState other) -> hasFounder(other, id))
+                        .thenComparing(other -> other.member(id).isPresent())
+                        .thenComparing(other -> hasMajority(other, running) && other.admits())
+                        .thenComparing(PeerState::admits)
+                        .thenComparing(PeerState::leads));
+        // A force has chosen its history, unless those that it left behind have gone on.
+        if (!hasMajority(best, running)
+                && running.stream()
+                        .anyMatch(other ->
+                                best.contradicts(other) && (other.leader() != 0 || !best.hasLeftBehind(other)))) {
             return waitFor("the listed members belong to different clusters: "
                     + running.stream()
                             .map(other -> other.self().name() + " to one of "
@@ -196,28 +225,52 @@ public final class ClusterSearch {
             state = state(drawId(), 0);
             return waitFor("its earlier attempt to join has ended");
         }
-        PeerState best = Collections.max(
-                running,
-                Comparator.comparing((PeerState other) -> hasFounder(other, id))
-                        .thenComparing(other -> other.member(id).isPresent())
-                        .thenComparing(PeerState::leads));
+        List<Fork> forks = best.details().forks();
         Optional<Version> version = checkedVersion(best);
         if (hasFounder(best, id)) {
             return Optional.of(
-                    new ListedPlace(id, new RemoteCluster(best.clusterId(), best.founders(), version), true));
+                    new ListedPlace(id, new RemoteCluster(best.clusterId(), best.founders(), version), true, forks));
         } else if (best.member(id).isPresent()) {
             return Optional.of(
-                    new ListedPlace(id, new RemoteCluster(best.clusterId(), best.members(), version), false));
+                    new ListedPlace(id, new RemoteCluster(best.clusterId(), best.members(), version), false, forks));
         } else if (running.stream().allMatch(other -> other.leader() == 0)) {
-            return waitFor("the cluster of "
-                    + running.stream().map(other -> other.self().name()).collect(Collectors.joining(", "))
-                    + " has no leader. " + lostQuorumAdvice(options));
+            return waitFor(
+                    "the cluster of " + PeerState.names(running) + " has no leader. " + lostQuorumAdvice(running));
+        } else if (!namesQuorumOf(best, all)) {
+            return waitFor("this member's --members does not name a quorum of the cluster of "
+                    + best.self().name()
+                    + ", so that may be another environment's; its voters are "
+                    + voters(best).stream().map(ClusterMember::describe).collect(Collectors.joining(", ")));
         } else if (!admission.isDone()) {
             return waitFor(waitingFor);
         }
         String obstacle = admission.join();
-        admission = survey.askToJoin(known, state);
+        admission = survey.askToJoin(
+                known.stream()
+                        .filter(answer -> !best.contradicts(answer.state().orElseThrow()))
+                        .toList(),
+                state);
         return waitFor(obstacle.isEmpty() ? "it has asked to be added" : obstacle);
+    }
+
+    private boolean hasMajority(PeerState one, List<PeerState> running) {
+        return 2 * running.stream().filter(other -> !one.contradicts(other)).count() > listed.size();
+    }
+
+    /** A voter is named if the list has its URL, or another one that leads to it. */
+    private boolean namesQuorumOf(PeerState cluster, List<PeerSurvey.Answer> answers) {
+        List<ClusterMember> voters = voters(cluster);
+        long named = voters.stream()
+                .filter(voter -> !Collections.disjoint(voter.peerUrls(), listed.values())
+                        || answers.stream()
+                                .flatMap(answer -> answer.state().stream())
+                                .anyMatch(other -> other.runs(cluster.clusterId(), voter.id())))
+                .count();
+        return 2 * named > voters.size();
+    }
+
+    private static List<ClusterMember> voters(PeerState cluster) {
+        return cluster.members().stream().filter(member -> !member.learner()).toList();
     }
 
     private static boolean hasFounder(PeerState other, long id) {

@@ -1,5 +1,6 @@
 package dev.quoin.server.admission;
 
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.membership.ClusterMember;
@@ -26,6 +27,7 @@ final class Departures {
     private final MembershipFiles files;
     private final AutomaticMembership.Listener listener;
     private final AtomicBoolean ending = new AtomicBoolean();
+    private final AtomicBoolean askingSender = new AtomicBoolean();
 
     /** Whether an earlier process had begun to leave. */
     private volatile boolean wasLeaving;
@@ -83,7 +85,8 @@ final class Departures {
     /** Acts on the file by which an operator asks a member of {@code --members} to continue alone. */
     void lookForForceRequest() {
         Path request = member.options().directory().forceRequest();
-        if (!member.dependencies().disk().exists(request) || !ending.compareAndSet(false, true)) {
+        boolean replays = member.applied().get() < member.loop().committed();
+        if (replays || !member.dependencies().disk().exists(request) || !ending.compareAndSet(false, true)) {
             return;
         }
         pipeline.reads().whenLinearizable(failure -> {
@@ -93,25 +96,68 @@ final class Departures {
     }
 
     private void answerForceRequest(Path request, boolean hasQuorum, List<PeerState> listed) throws IOException {
-        boolean needed = !hasQuorum && listed.stream().noneMatch(state -> own.isPeer(state) && state.leads());
+        boolean needed = !hasQuorum
+                && listed.stream()
+                        .noneMatch(state ->
+                                state.leads() && state.clusterId() == member.clusterId() && !own.isThisProcess(state));
         if (needed && member.applied().get() > 0) {
             LOG.warn("found {}; restarting as the only member of the cluster", request);
-            files.setForced(true);
+            files.setForced(new MembershipFiles.AcceptedForce(member.applied().get(), own.writes()));
         } else {
             LOG.warn("deleting {}: {}", request, needed ? "this member has no data yet" : "the cluster has a leader");
         }
         member.dependencies().disk().delete(request);
         member.dependencies().disk().syncDirectory(member.options().directory().root());
-        if (files.isForced()) {
+        if (files.forced().isPresent()) {
             listener.reopen();
         } else {
             ending.set(false);
         }
     }
 
-    /** Reports a removal that the member has learned by asking. */
+    /** Another member has refused this one as removed. A member of {@code --members} checks that, because a forced member says it too. */
+    void toldOfRemoval(long sender) {
+        ClusterMember known = member.membership().member(sender);
+        if (!member.options().isListed() || known == null) {
+            listener.removed();
+        } else if (askingSender.compareAndSet(false, true)) {
+            var unused = own.survey().ask(known.peerUrls(), member.id()).thenAccept(answers -> {
+                askingSender.set(false);
+                if (answers.stream().anyMatch(this::confirmsRemoval)) {
+                    learnedOfRemoval();
+                }
+            });
+        }
+    }
+
+    /** etcd has no state to show. */
+    private boolean confirmsRemoval(PeerSurvey.Answer answer) {
+        return answer.state()
+                .map(state -> state.removal() != Removal.NONE && own.isPeer(state))
+                .orElse(answer.responded() && !answer.isStarting());
+    }
+
+    /** Acts on a removal that another member reports, unless a quorum still counts on this one. */
     void learnedOfRemoval() {
-        listener.removed();
+        if (member.loop().leader() == 0) {
+            listener.removed();
+            return;
+        }
+        pipeline.reads().whenLinearizable(failure -> {
+            if (failure != null && !failure.text().equals(EtcdError.STOPPED.text())) {
+                listener.removed();
+            }
+        });
+    }
+
+    /** Lets a member whose disk is older than what it has acknowledged join anew, if its settings allow that. */
+    boolean logIsOutdated() {
+        boolean rejoins = member.options().isListed()
+                || (own.joinsByItself() && member.dependencies().discovery().replaces());
+        if (rejoins) {
+            obsolete("the data directory is older than what this member has acknowledged to the leader");
+        }
+        return rejoins;
     }
 
     /** Lets a removed member join anew unless an operator has removed it, and otherwise runs {@code stayOut}. */
@@ -124,7 +170,7 @@ final class Departures {
             askWhoRemoved(ATTEMPTS, stayOut);
         } else if (joining.isEmpty()) {
             stayOut.run();
-        } else if (replaces && !own.serves()) {
+        } else if (replaces && !own.isCaughtUp()) {
             // A cluster of etcd cannot tell who removed a learner. Other joining members remove only one that is down.
             obsolete("the member was removed while it was down, before it had finished joining");
         } else {

@@ -1,19 +1,14 @@
 package dev.quoin.server.admission;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.bootstrap.BootException;
-import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,29 +38,6 @@ public final class ObsoleteData {
     /** Returns the reason why the data of a member is obsolete when another process runs as that member. */
     static String duplicateOf(PeerState original) {
         return "the data directory is a copy of that of " + original.self().describe() + ", which is running";
-    }
-
-    /**
-     * Throws if a member with {@code --members} or {@code --join} runs elsewhere already. Call it before the transport opens: the peers
-     * would send this process that member's messages. The copy stays obsolete, since it lacks what the original acknowledges from now on.
-     */
-    void refuseDuplicate(Booted booted) throws IOException {
-        PeerTransports peers = dependencies.peers();
-        if (peers == null
-                || !AutomaticMembership.isEnabled(options, dependencies)
-                || options.cluster().forceNewCluster()) {
-            return;
-        }
-        Set<String> urls = new TreeSet<>(booted.recordedUrls(dependencies.rafts()));
-        Optional.ofNullable(options.listedUrls().get(options.name())).ifPresent(urls::add);
-        for (PeerState other : new PeerSurvey(peers.requests(), options.inquiryTimeout())
-                .states(urls, booted.memberId())
-                .join()) {
-            if (other.runs(booted.clusterId(), booted.memberId())) {
-                files.setDeparture(duplicateOf(other));
-                throw new FoundException(duplicateOf(other));
-            }
-        }
     }
 
     /** Sets obsolete data aside if the settings let the member join again, and otherwise refuses it. */

@@ -13,11 +13,12 @@ import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.service.MemberContext;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the cluster a member's new peer URLs. The member proposes the change itself, over the connections that it has opened, so it needs
+ * Tells the cluster a member's new peer URLs, once another member has reached it there. The member proposes the change itself, over the connections that it has opened, so it needs
  * no credentials, and the leader may be etcd. Any thread.
  */
 final class OwnAddress {
@@ -27,6 +28,7 @@ final class OwnAddress {
     private final Proposals proposals;
     private final OwnState own;
     private final Departures departures;
+    private final ReachCheck reach;
     private final List<String> advertised;
 
     /** Recorded URLs that differ from the advertised ones, but lead to this process. */
@@ -34,7 +36,8 @@ final class OwnAddress {
 
     private volatile String obstacle = "it is telling the cluster";
 
-    OwnAddress(MemberContext member, Proposals proposals, OwnState own, Departures departures) {
+    OwnAddress(MemberContext member, Proposals proposals, OwnState own, Departures departures, ReachCheck reach) {
+        this.reach = reach;
         this.member = member;
         this.proposals = proposals;
         this.own = own;
@@ -65,8 +68,8 @@ final class OwnAddress {
                         other -> other.id() != member.id() && member.transport().isReachedBy(other.id()));
     }
 
-    /** Makes one attempt if the entry of this member among {@code members} is outdated. */
-    CompletableFuture<Void> update(List<ClusterMember> members) {
+    /** Makes one attempt if the entry of this member among {@code members} is outdated. {@code peers} are the listed members that have answered. */
+    CompletableFuture<Void> update(List<ClusterMember> members, List<PeerState> peers) {
         ClusterMember recorded = members.stream()
                 .filter(each -> each.id() == member.id())
                 .findFirst()
@@ -74,31 +77,53 @@ final class OwnAddress {
         if (recorded == null || !isOutdated(recorded) || member.loop().leader() == 0) {
             return CompletableFuture.allOf();
         }
-        return own.survey().states(recorded.peerUrls(), member.id()).thenAccept(states -> {
+        return own.survey().states(recorded.peerUrls(), member.id()).thenCompose(states -> {
             for (PeerState state : states) {
                 if (own.isThisProcess(state)) {
                     working = recorded.peerUrls();
-                } else if (state.runs(member.clusterId(), member.id())) {
+                } else if (state.runs(member.clusterId(), member.id()) && isCopyOf(state)) {
                     departures.obsolete(ObsoleteData.duplicateOf(state));
-                    return;
+                    return CompletableFuture.allOf();
                 }
             }
-            if (isOutdated(recorded)) {
-                propose(recorded, members);
-            }
+            return isOutdated(recorded) ? checkAndPropose(recorded, members, peers) : CompletableFuture.allOf();
+        });
+    }
+
+    /** Processes that this member's list names are left to {@link Standing}. */
+    private boolean isCopyOf(PeerState other) {
+        return !member.options().isListed()
+                || other.self().name().equals(member.options().name());
+    }
+
+    private CompletableFuture<Void> checkAndPropose(
+            ClusterMember recorded, List<ClusterMember> members, List<PeerState> peers) {
+        List<ClusterMember> others =
+                members.stream().filter(other -> other.id() != member.id()).toList();
+        List<String> otherUrls =
+                others.stream().flatMap(other -> other.peerUrls().stream()).toList();
+        if (!isUsableBeside(otherUrls)) {
+            obstacle = "the other members could not use that; correct --initial-advertise-peer-urls";
+            return CompletableFuture.allOf();
+        }
+        List<String> asked = peers.stream()
+                .flatMap(peer ->
+                        Stream.ofNullable(own.listedUrls().get(peer.self().name())))
+                .toList();
+        if (asked.isEmpty()) {
+            asked = others.stream()
+                    .filter(other -> member.transport().activeSince(other.id()) != 0)
+                    .flatMap(other -> other.peerUrls().stream())
+                    .toList();
+        }
+        return reach.ask(asked).thenRun(() -> propose(recorded, otherUrls)).exceptionally(failure -> {
+            obstacle = PeerSurvey.text(failure);
+            return null;
         });
     }
 
     /** The next attempt does not wait for the outcome, because Raft silently drops a change while that of another member is pending. */
-    private void propose(ClusterMember recorded, List<ClusterMember> members) {
-        List<String> otherUrls = members.stream()
-                .filter(other -> other.id() != member.id())
-                .flatMap(other -> other.peerUrls().stream())
-                .toList();
-        if (!isUsableBeside(otherUrls)) {
-            obstacle = "the other members could not use that; correct --initial-advertise-peer-urls";
-            return;
-        }
+    private void propose(ClusterMember recorded, List<String> otherUrls) {
         List<String> urls = advertised.stream()
                 .map(url -> otherUrls.contains(url) ? respelled(url) : url)
                 .toList();

@@ -11,25 +11,24 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member with {@code --members} or {@code --join} a voter at its current address. While all voters are connected, this sends
- * nothing. Otherwise it asks the listed members every second, because all that its own log names may have moved or been replaced.
- * It also keeps asking while its cluster has only a minority of them, because the others may be a cluster too.
+ * Keeps a member with {@code --members} or {@code --join} a voter at its current address. While all voters and all listed members are
+ * connected, this sends nothing. Otherwise it asks the listed members every second, because all that its own log names may have moved or
+ * been replaced, and because they may have another history.
  */
 final class OwnMembership {
     private static final Logger LOG = LoggerFactory.getLogger(OwnMembership.class);
-    private static final long ROUND_MILLIS = 1_000;
+    static final long ROUND_MILLIS = 1_000;
 
     private final MemberContext member;
     private final MemberExecutors.Timer timer;
     private final OwnState own;
     private final Departures departures;
+    private final OwnHistory history;
     private final OwnAddress address;
     private final SelfPromotion promotion;
     private final WaitLog log;
@@ -40,15 +39,19 @@ final class OwnMembership {
     /** What the listed members have said about a cluster without a leader, or the empty string. */
     private volatile String diagnosis = "";
 
-    /** Why it is not sure that the listed members have only this cluster, or the empty string. */
-    private volatile String split = "it is asking the listed members that its cluster lacks";
-
-    OwnMembership(MemberContext member, RequestPipeline pipeline, OwnState own, Departures departures) {
+    OwnMembership(
+            MemberContext member,
+            RequestPipeline pipeline,
+            OwnState own,
+            Departures departures,
+            OwnHistory history,
+            ReachCheck reach) {
+        this.history = history;
         this.member = member;
         this.own = own;
         this.departures = departures;
         timer = pipeline.timer();
-        address = new OwnAddress(member, pipeline.proposals(), own, departures);
+        address = new OwnAddress(member, pipeline.proposals(), own, departures, reach);
         promotion = new SelfPromotion(
                 member.options().isListed()
                         ? (id, urls) -> askListedToPromote()
@@ -76,12 +79,15 @@ final class OwnMembership {
     /** Returns why the cluster cannot count on this member's vote, or the empty string. Any thread. */
     String problem() {
         ClusterMember recorded = member.membership().member(member.id());
-        if (member.loop().leader() == 0 && !diagnosis.isEmpty()) {
+        Standing standing = history.standing();
+        if (!standing.serves()) {
+            return standing.reason();
+        } else if (member.loop().leader() == 0 && !diagnosis.isEmpty()) {
             return diagnosis;
-        } else if (recorded == null || !own.serves()) {
+        } else if (recorded == null || !own.isCaughtUp()) {
             return "it has not caught up with a leader";
-        } else if (isMinorityOfList() && !split.isEmpty()) {
-            return split;
+        } else if (!history.hasDecided()) {
+            return "it is asking the listed members that its cluster lacks";
         }
         String misplaced = address.problem(recorded);
         return misplaced.isEmpty() && recorded.learner() ? "it is a learner, and waits for its promotion" : misplaced;
@@ -95,14 +101,15 @@ final class OwnMembership {
     /** The quorum may then depend on a member that has moved and needs a snapshot, and so cannot get its address committed first. */
     private boolean lacksListedPeer() {
         return member.options().isListed()
-                && member.membership().voters().stream()
-                        .anyMatch(voter ->
-                                voter.id() != member.id() && member.transport().activeSince(voter.id()) == 0);
+                && (!own.connectedNames().containsAll(own.listedUrls().keySet())
+                        || member.membership().voters().stream()
+                                .anyMatch(voter -> voter.id() != member.id()
+                                        && member.transport().activeSince(voter.id()) == 0));
     }
 
-    private boolean isMinorityOfList() {
-        return member.options().isListed()
-                && 2 * member.membership().voters().size() <= own.listedUrls().size();
+    /** Spares a member that waits for the listed members' answers the time until the next round. */
+    void askSoon() {
+        timer.now(this::check);
     }
 
     private void check() {
@@ -111,7 +118,10 @@ final class OwnMembership {
         if (member.options().isListed()) {
             departures.lookForForceRequest();
         }
-        if (problem.isEmpty() && member.loop().leader() != 0 && !isMinorityOfList() && !lacksListedPeer()) {
+        if (problem.isEmpty()
+                && member.loop().leader() != 0
+                && history.standing().equals(Standing.TOGETHER)
+                && !lacksListedPeer()) {
             diagnosis = "";
         } else if (round.isDone()) {
             round = own.askListed().thenCompose(this::reconnect);
@@ -119,12 +129,10 @@ final class OwnMembership {
     }
 
     private CompletableFuture<Void> reconnect(List<PeerState> listed) {
-        String foreign = names(listed, own.get(member.id())::isApartFrom);
-        split = foreign.isEmpty()
-                ? ""
-                : "its data is of another cluster than that of " + foreign
-                        + "; empty the data directories of the wrong one";
-        diagnosis = split.isEmpty() ? diagnose(listed) : split;
+        if (member.options().isListed()) {
+            history.review(listed);
+        }
+        diagnosis = diagnose(listed);
         List<PeerState> peers = listed.stream()
                 .filter(state -> own.isPeer(state)
                         && !member.membership().removed(state.self().id()))
@@ -132,7 +140,8 @@ final class OwnMembership {
         for (PeerState peer : peers) {
             if (peer.removal() != Removal.NONE) {
                 departures.learnedOfRemoval();
-            } else {
+            } else if (listed.stream()
+                    .noneMatch(other -> other.self().id() == peer.self().id() && other.contradicts(peer))) {
                 dial(peer.self());
             }
         }
@@ -140,11 +149,13 @@ final class OwnMembership {
         List<ClusterMember> local = member.membership().member(member.id()) == null
                 ? departures.joining()
                 : member.membership().members();
-        return address.update(peers.stream()
-                .filter(PeerState::leads)
-                .findFirst()
-                .map(PeerState::members)
-                .orElse(local));
+        return address.update(
+                peers.stream()
+                        .filter(PeerState::leads)
+                        .findFirst()
+                        .map(PeerState::members)
+                        .orElse(local),
+                peers);
     }
 
     /** The recorded URLs stay, because a member that returns to them changes nothing in the log. */
@@ -162,16 +173,14 @@ final class OwnMembership {
     }
 
     private String diagnose(List<PeerState> listed) {
-        String empty = names(listed, state -> !state.hasData());
-
+        List<PeerState> empty =
+                listed.stream().filter(state -> !state.hasData()).toList();
+        List<PeerState> survivors = Stream.concat(listed.stream().filter(own::isPeer), Stream.of(own.get(member.id())))
+                .toList();
         return empty.isEmpty()
                 ? ""
-                : "the cluster has no leader, and there is no data on " + empty + ". "
-                        + ClusterSearch.lostQuorumAdvice(member.options());
-    }
-
-    private static String names(List<PeerState> states, Predicate<PeerState> which) {
-        return states.stream().filter(which).map(state -> state.self().name()).collect(Collectors.joining(", "));
+                : "the cluster has no leader, and there is no data on " + PeerState.names(empty) + ". "
+                        + ClusterSearch.lostQuorumAdvice(survivors);
     }
 
     private void promote() {
@@ -182,7 +191,7 @@ final class OwnMembership {
                 .sorted(Comparator.comparing(each -> each.id() != leader))
                 .toList();
         PeerTransport peers = member.transport();
-        if (own.serves()
+        if (own.isCaughtUp()
                 && !member.membership().removed(member.id())
                 && !promotion.step(member.id(), members, id -> peers.activeSince(id) != 0 && peers.isReachedBy(id))) {
             departures.votes();

@@ -66,19 +66,26 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
      */
     public CompletableFuture<String> askToJoin(List<Answer> answers, PeerState own) {
         Optional<Answer> chosen = answers.stream()
-                .filter(answer -> answer.state()
-                        .filter(state -> state.phase() == PeerState.Phase.ADMITTING && state.leader() != 0)
-                        .isPresent())
+                .filter(answer -> answer.state().filter(PeerState::admits).isPresent())
                 .max(Comparator.comparing(answer -> answer.state().orElseThrow().leads()));
         if (chosen.isEmpty()) {
-            return CompletableFuture.completedFuture("no voting member that serves was started with --members");
+            return CompletableFuture.completedFuture(
+                    "no voting member with --members admits others; see their pages /readyz");
         }
+        return post(chosen.get().url(), JOIN_PATH, own).thenApply(Outcome::text);
+    }
+
+    /** The response to a request; the status is 0 if there was none. */
+    record Outcome(int status, String text) {}
+
+    CompletableFuture<Outcome> post(String url, String path, PeerState own) {
         // The other member asks up to three processes, and confirms its quorum.
-        PeerRequest request = new PeerRequest(
-                chosen.get().url(), "POST", JOIN_PATH, Map.of(), own.json().getBytes(UTF_8), timeout.multipliedBy(4));
+        PeerRequest request =
+                new PeerRequest(url, "POST", path, Map.of(), own.json().getBytes(UTF_8), timeout.multipliedBy(4));
         return peers.send(request)
-                .handle((response, failure) ->
-                        failure == null ? oneLine(new String(response.body(), UTF_8)) : text(failure));
+                .handle((response, failure) -> failure == null
+                        ? new Outcome(response.status(), oneLine(new String(response.body(), UTF_8)))
+                        : new Outcome(0, text(failure)));
     }
 
     private static Answer read(String url, PeerResponse response) {
@@ -99,7 +106,7 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
         return oneLine(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
 
-    private static String oneLine(String text) {
+    static String oneLine(String text) {
         return text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX))
                 .replaceAll("\\p{Cntrl}", " ")
                 .strip();

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +45,13 @@ final class SelfPromotion {
                 voters.stream().filter(voter -> reachable.test(voter.id())).toList();
         // The others must be a quorum without this member, which a single voter cannot be.
         if (up.size() < Math.min(voters.size(), (voters.size() + 1) / 2 + 1)) {
-            obstacle = "only " + up.size() + " of " + voters.size()
-                    + " voting members connect to this one; check that they are up, and can reach its --initial-advertise-peer-urls";
+            String absent = voters.stream()
+                    .filter(voter -> !up.contains(voter))
+                    .map(ClusterMember::describe)
+                    .collect(Collectors.joining(" or "));
+            obstacle = "only " + up.size() + " of " + voters.size() + " voting members connect to this one. Start "
+                    + absent
+                    + ", and check that it can reach this member's peer URL; if it is gone for good, remove it, or take it out of --members";
         } else if (steps % RETRY_STEPS == 0 && (attempt == null || attempt.isDone())) {
             attempt = ask.apply(
                     self,

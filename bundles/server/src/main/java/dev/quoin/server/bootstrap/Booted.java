@@ -93,6 +93,11 @@ public record Booted(
         return !initialPeers.isEmpty();
     }
 
+    /** Whether the directory was restored from a snapshot, and has seen no election since. */
+    public boolean isJustRestored() {
+        return snapshot.index() > 0 && hardState.term() <= 1 && entries.isEmpty();
+    }
+
     /** Returns the IDs of the members at the end of the log. */
     public Set<Long> memberIds(Rafts rafts) {
         return isNewCluster()

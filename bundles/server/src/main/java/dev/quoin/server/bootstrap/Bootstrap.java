@@ -154,6 +154,7 @@ public final class Bootstrap {
         RemoteCluster cluster = found.cluster();
         List<ClusterMember> founders = found.founds() ? cluster.members() : List.of();
         files.setFounders(founders);
+        files.setForks(found.forks());
         files.setJoining(found.founds() ? List.of() : cluster.members());
         // A request that was made while the member had no data is not about the data that it gets now.
         dependencies.disk().delete(directory.forceRequest());

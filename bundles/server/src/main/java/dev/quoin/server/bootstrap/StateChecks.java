@@ -153,7 +153,8 @@ public final class StateChecks implements SnapshotChecks {
         }
     }
 
-    private static boolean holdsV2Data(V2Store tree) {
+    /** Whether clients have stored keys, users or roles in a tree. */
+    public static boolean holdsV2Data(V2Store tree) {
         return Stream.of("/1", "/2/users", "/2/roles").anyMatch(directory -> hasChildren(tree, directory));
     }
 

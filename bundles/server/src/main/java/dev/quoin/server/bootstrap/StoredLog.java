@@ -20,11 +20,15 @@ import dev.quoin.server.config.MemberState;
 import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
+import dev.quoin.server.membership.WriteCounters;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,13 +92,20 @@ final class StoredLog {
         }
         LogPosition end = end(point, entries);
         HardState hardState = AppliedCommit.raised(content.hardState(), end.index(), applied, rebuiltTo(applied));
+        Optional<MembershipFiles.AcceptedForce> accepted = options.isListed() ? files.forced() : Optional.empty();
+        long appliedBeforeForce = Math.min(
+                end.index(),
+                accepted.map(MembershipFiles.AcceptedForce::applied).orElse(0L));
+        if (appliedBeforeForce > hardState.commit()) {
+            hardState = new HardState(hardState.term(), hardState.vote(), appliedBeforeForce);
+        }
         if (hardState.commit() > content.hardState().commit()) {
             // Raft will not emit this hard state again, and a snapshot's mark is valid only once a saved hard state
             // commits it.
             log.save(hardState, List.of());
         }
         boolean force =
-                options.isListed() ? files.isForced() : options.cluster().forceNewCluster();
+                options.isListed() ? accepted.isPresent() : options.cluster().forceNewCluster();
         if (begun
                 && (force ? applied > hardState.commit() : applied > end.index() && alone(metadata, point, entries))) {
             point = repair.advanceToBackend(log, point, content, tree, store);
@@ -145,13 +156,35 @@ final class StoredLog {
             long self, SnapshotMetadata point, HardState hardState, List<Entry> entries, WriteAheadLog log)
             throws IOException {
         Removal removal = options.isListed() ? Removal.REPLACED : Removal.REQUESTED;
+        if (options.isListed()) {
+            recordFork(self, point, hardState, entries);
+        }
         ForcedCluster forced =
                 ForcedCluster.of(self, point.confState(), hardState, entries, removal, dependencies.rafts(), log);
         // No leader is left that could send the lost entries.
         stateFile.update(MemberState::withoutLostEntries);
         files.setJoining(List.of());
-        files.setForced(false);
+        files.setForced(null);
         return forced;
+    }
+
+    /** Precedes the removals in the log. A start that repeats the force after a crash finds the record. */
+    private void recordFork(long self, SnapshotMetadata point, HardState hardState, List<Entry> entries)
+            throws IOException {
+        List<Entry> committed = entries.stream()
+                .filter(entry -> entry.index() <= hardState.commit())
+                .toList();
+        Set<Long> others = ForcedCluster.members(point.confState(), committed, dependencies.rafts());
+        others.remove(self);
+        List<Fork> forks = new ArrayList<>(files.forks());
+        forks.forEach(earlier -> earlier.leftBehind().forEach(others::remove));
+        if (!others.isEmpty()) {
+            LogPosition end = end(point, entries);
+            WriteCounters writes = files.forced().orElseThrow().writes();
+            forks.add(new Fork(
+                    dependencies.random().nextLong(), self, end.term(), end.index(), writes, 0, List.copyOf(others)));
+            files.setForks(forks);
+        }
     }
 
     /** The log of a member that is still joining may not name the others yet. They cannot find it if its address has changed. */

@@ -2,27 +2,44 @@ package dev.quoin.server.config;
 
 import static dev.quoin.gocompat.datadir.DataLayout.DEPARTURE;
 import static dev.quoin.gocompat.datadir.DataLayout.FORCED;
+import static dev.quoin.gocompat.datadir.DataLayout.FORKS;
 import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
 import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
 import static dev.quoin.gocompat.datadir.DataLayout.NEW_ID;
 
+import com.google.gson.Gson;
 import dev.quoin.api.env.Disk;
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MembershipJson;
+import dev.quoin.server.membership.WriteCounters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files in which a member keeps its way into its cluster and out of it. The manual's {@code formats/data-directory.md} has their
  * formats. Any thread that may block.
  */
 public final class MembershipFiles {
+    private static final int FORKS_MAX = 16;
+    private static final Gson GSON = new Gson();
+
     private final TextFiles files;
+
+    /** What a member had applied when it was forced. A crash can leave its store and its commit index behind that. */
+    public record AcceptedForce(long applied, WriteCounters writes) {
+        public AcceptedForce {
+            Objects.requireNonNull(writes);
+        }
+    }
 
     public MembershipFiles(DataDirectory directory, Disk disk) {
         files = new TextFiles(directory, disk);
@@ -73,13 +90,41 @@ public final class MembershipFiles {
         files.set(DEPARTURE, departure.isEmpty() ? null : departure + "\n");
     }
 
-    /** Returns whether the member has accepted a {@link DataDirectory#forceRequest}, which its next start carries out. */
-    public boolean isForced() throws IOException {
-        return files.text(FORCED) != null;
+    /** Returns the {@link DataDirectory#forceRequest} that the member has accepted, and that its next start carries out. */
+    public Optional<AcceptedForce> forced() throws IOException {
+        // Release 1.3.0 leaves the file empty.
+        return Optional.ofNullable(files.text(FORCED))
+                .map(text -> parse(text, AcceptedForce.class).orElse(new AcceptedForce(0, WriteCounters.UNKNOWN)));
     }
 
-    public void setForced(boolean forced) throws IOException {
-        files.set(FORCED, forced ? "" : null);
+    public void setForced(@Nullable AcceptedForce force) throws IOException {
+        files.set(FORCED, force == null ? null : GSON.toJson(force) + "\n");
+    }
+
+    /** Returns the forces and restores that this member's history has been through, oldest first. */
+    public List<Fork> forks() throws IOException {
+        return line(FORKS)
+                .lines()
+                .flatMap(line -> parse(line, Fork.class).stream())
+                .toList();
+    }
+
+    /** Keeps the newest {@value #FORKS_MAX}. */
+    public void setForks(List<Fork> forks) throws IOException {
+        String text = forks.stream()
+                .skip(Math.max(0, forks.size() - FORKS_MAX))
+                .map(fork -> GSON.toJson(fork) + "\n")
+                .collect(Collectors.joining());
+        files.set(FORKS, forks.isEmpty() ? null : text);
+    }
+
+    /** Without a damaged record, a member can prove less about its data, and so keeps it. */
+    private static <T> Optional<T> parse(String json, Class<T> type) {
+        try {
+            return Optional.ofNullable(GSON.fromJson(json, type));
+        } catch (RuntimeException damaged) {
+            return Optional.empty();
+        }
     }
 
     public Path departurePath() {

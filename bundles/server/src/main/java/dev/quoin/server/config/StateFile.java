@@ -1,6 +1,7 @@
 package dev.quoin.server.config;
 
 import static dev.quoin.gocompat.datadir.DataLayout.FENCED;
+import static dev.quoin.gocompat.datadir.DataLayout.FORKS;
 import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
 import static dev.quoin.gocompat.datadir.DataLayout.JOINED;
 import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
@@ -128,7 +129,7 @@ public final class StateFile {
 
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
-        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED, FOUNDERS, JOINING)) {
+        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED, FOUNDERS, JOINING, FORKS)) {
             files.set(name, null);
         }
     }

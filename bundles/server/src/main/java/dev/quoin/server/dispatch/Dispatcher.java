@@ -169,7 +169,7 @@ public final class Dispatcher
         Kind kind = request.getLinearizable() ? Kind.READ : Kind.LOCAL_READ;
         Call call = new Call(caller, "MemberList", request, kind, Requirement.USER);
         dispatch(
-                diagnosed(caller),
+                caller.isLocal() ? source.started() : source.serving(),
                 call,
                 isolated(reply),
                 (member, checked) -> member.cluster().list(request, checked));
@@ -290,22 +290,21 @@ public final class Dispatcher
 
     @Override
     public void requireRoot(Caller caller, String action, Reply<String> reply) {
-        toAuth(reply, (auth, isolated) -> auth.requireRoot(caller, action, isolated));
+        toAuth(source.serving(), reply, (auth, isolated) -> auth.requireRoot(caller, action, isolated));
     }
 
     @Override
     public void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
-        toAuth(reply, (auth, isolated) -> auth.authenticate(request, isolated));
+        toAuth(source.caughtUp(), reply, (auth, isolated) -> auth.authenticate(request, isolated));
     }
 
     @Override
     public <T extends Message> void manage(Caller caller, Message request, T response, Reply<T> reply) {
-        toAuth(reply, (auth, isolated) -> auth.manage(caller, request, response, isolated));
+        toAuth(source.serving(), reply, (auth, isolated) -> auth.manage(caller, request, response, isolated));
     }
 
     /** {@link AuthCalls} builds the {@link Call} and asks the filter itself. */
-    private <T> void toAuth(Reply<T> reply, BiConsumer<AuthRequests, Reply<T>> serve) {
-        MemberRequests member = source.serving();
+    private <T> void toAuth(@Nullable MemberRequests member, Reply<T> reply, BiConsumer<AuthRequests, Reply<T>> serve) {
         if (member == null) {
             isolated(reply).failed(scope.notServing());
         } else {
@@ -313,9 +312,9 @@ public final class Dispatcher
         }
     }
 
-    /** The admin socket and the shell can inspect and back up a member that finds no quorum. */
+    /** The admin socket and the shell can inspect and back up a member that finds no quorum, and clients one that is apart. */
     private @Nullable MemberRequests diagnosed(Caller caller) {
-        return caller.isLocal() ? source.started() : source.serving();
+        return caller.isLocal() ? source.started() : source.caughtUp();
     }
 
     private <T> Reply<T> isolated(Reply<T> reply) {

@@ -4,9 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the services of the member's current run; a restart replaces them. Any thread; does not block. */
 public interface RequestSource {
-    /** The services if the member is ready, else null. Every client request is admitted by this method. */
+    /** The services if the member is ready, else null. Every request for data is admitted by this method. */
     @Nullable
     MemberRequests serving();
+
+    /** The services if the member is ready, or would be if it were not apart from its cluster, else null. */
+    default @Nullable MemberRequests caughtUp() {
+        return serving();
+    }
 
     /** The services if the member has started, even if it is not ready, else null. For local diagnosis. */
     @Nullable

@@ -57,6 +57,9 @@ public final class Scope implements AutoCloseable {
 
     MemberException notServing() {
         String step = source.waitingFor();
+        if (step.isEmpty() && source.serving() == null && source.caughtUp() != null) {
+            return new MemberException(EtcdError.STOPPED, "the member is apart from its cluster; see its page /readyz");
+        }
         return step.isEmpty()
                 ? new MemberException(EtcdError.STOPPED)
                 : new MemberException(EtcdError.STOPPED, "the member is starting: " + step);

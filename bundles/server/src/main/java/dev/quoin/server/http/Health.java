@@ -20,6 +20,12 @@ public interface Health {
     /** For a member with {@code --members} or {@code --join}: why the cluster cannot count on its vote, or the empty string. */
     Optional<String> membershipProblem();
 
+    /** Names the voters that {@code --members} does not list, and the listed members with other data; else the empty string. */
+    String membershipWarning();
+
+    /** Whether the member knows that it is apart from its cluster. */
+    boolean apart();
+
     /** The warning about a store that fills up without being compacted, or the empty string. */
     String growthWarning();
 

@@ -46,9 +46,12 @@ public final class HealthHandler {
         String alarm = member.alarm(request.query().getOrDefault("exclude", List.of()));
         if (alarm != null) {
             answer(responder, withReason, "ALARM " + alarm);
-        } else if (serializable && (step.isEmpty() || request.listener().equals("metrics"))) {
+        } else if (serializable
+                && ((step.isEmpty() && !member.apart()) || request.listener().equals("metrics"))) {
             // The liveness probe of kubeadm: etcd passes it without a quorum, and on this port before it is ready.
             answer(responder, true, "");
+        } else if (member.apart()) {
+            answer(responder, withReason, "APART FROM ITS CLUSTER: see /readyz");
         } else if (!member.hasLeader()) {
             answer(responder, withReason, "RAFT NO LEADER");
         } else if (!step.isEmpty()) {

@@ -117,6 +117,7 @@ public final class ProbeHandler {
         // All members may have these at once, and etcd is ready with each: failing a check would leave none to serve.
         present.ifPresent(member -> {
             warn(lines, checks, LOG_DISK, member.diskStalled() ? "the disk of the log has stalled" : "");
+            warn(lines, checks, MEMBERSHIP, member.membershipWarning());
             warn(lines, checks, REPLICAS, member.difference());
             warn(lines, checks, STORED, member.fence().isEmpty() ? member.damage() : "");
         });

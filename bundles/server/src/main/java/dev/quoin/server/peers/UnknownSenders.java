@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a member that has bootstrapped its cluster alone from merging with another history of that cluster. Its IDs follow from its flags, so
  * it gets the same ones again after losing its data, and the members that it once added would take it for its former self. Raft cannot
- * notice that, because both logs have entries of the same indexes and terms.
+ * notice that, because both logs have entries of the same indexes and terms. A member that was forced also keeps its ID.
  *
  * <p>A sender that the log does not name may also have been added while this member was down. It then knows one of the other members that
  * the log names, as a present or as a removed member; their IDs do not repeat. Its messages are dropped until it has shown that, in ways
@@ -67,6 +67,7 @@ public final class UnknownSenders {
     public UnknownSenders(
             long self,
             long clusterId,
+            boolean wasForced,
             Set<Long> logged,
             Membership membership,
             MemberInquiry inquiry,
@@ -78,7 +79,8 @@ public final class UnknownSenders {
         this.inquiry = inquiry;
         this.clock = clock;
         this.otherLeader = otherLeader;
-        active = logged.contains(self) && (logged.size() == 1 || clusterId == MemberIds.cluster(List.of(self)));
+        active = logged.contains(self)
+                && (wasForced || logged.size() == 1 || clusterId == MemberIds.cluster(List.of(self)));
         log = new WaitLog(
                 clock,
                 what -> LOG.error("ignoring the messages of another cluster: {}. Stop one of the two clusters", what));

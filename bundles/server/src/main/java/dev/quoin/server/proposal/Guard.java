@@ -38,6 +38,7 @@ public final class Guard {
     private final Function<Caller, Identity> revokers;
     private volatile boolean stopped;
     private volatile boolean fenced;
+    private volatile boolean suspended;
 
     /**
      * @param learner whether this member is a learner now
@@ -64,8 +65,11 @@ public final class Guard {
         if (stopped) {
             return EtcdError.STOPPED;
         }
-        if (fenced && action != Action.STATUS && action != Action.ADMINISTER && action != Action.SNAPSHOT) {
-            return EtcdError.CORRUPT;
+        if ((fenced || suspended)
+                && action != Action.STATUS
+                && action != Action.ADMINISTER
+                && action != Action.SNAPSHOT) {
+            return fenced ? EtcdError.CORRUPT : EtcdError.STOPPED;
         }
         boolean own = action == Action.SERIALIZABLE_READ
                 || action == Action.STATUS
@@ -104,6 +108,15 @@ public final class Guard {
     /** Refuses reads and writes of keys from now on, because this member's data is corrupt. */
     public void fence() {
         fenced = true;
+    }
+
+    /** Refuses reads and writes of keys while this member may be apart from its cluster. */
+    public void suspend(boolean now) {
+        suspended = now;
+    }
+
+    public boolean isSuspended() {
+        return suspended;
     }
 
     /** Refuses everything from now on. */

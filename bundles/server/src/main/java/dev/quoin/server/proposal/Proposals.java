@@ -242,6 +242,11 @@ public final class Proposals implements Proposed {
         scheduler.propose(id, change.apply(id));
     }
 
+    /** Whether no request waits for its outcome. */
+    public boolean isIdle() {
+        return pending.size() == 0;
+    }
+
     /** Proposes again the pending requests that Raft dropped while there was no leader. */
     public void leaderChanged() {
         scheduler.proposeHeld();

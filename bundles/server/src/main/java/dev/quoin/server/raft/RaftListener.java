@@ -12,6 +12,11 @@ public interface RaftListener {
     /** A read index was confirmed. */
     void confirmed(ReadState read);
 
+    /** The log lacks entries that this member has acknowledged. Returns true if the member ends its run; otherwise Raft fails. */
+    default boolean logIsOutdated() {
+        return false;
+    }
+
     /** The member cannot go on; called once, from any of its threads. */
     void fatal(String what, Throwable cause);
 }

@@ -2,7 +2,9 @@ package dev.quoin.server.raft;
 
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfState;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
@@ -10,6 +12,7 @@ import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.io.IOException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the Raft state machine, and is the other threads' way to it: each input becomes a task of Raft's executor. After
@@ -33,6 +36,7 @@ public final class RaftLoop {
     private final ReadyHandler readyHandler;
     private final LogTrimmer trimmer = new LogTrimmer();
     private volatile boolean tickQueued;
+    private volatile @Nullable RaftListener listener;
     private boolean electsAlone;
 
     /** The index of the last snapshot that this member saved. */
@@ -64,6 +68,7 @@ public final class RaftLoop {
 
     /** Starts the three executors. */
     public void start(Applier applier, RaftListener raftListener) {
+        listener = raftListener;
         logWriter.start(raftListener);
         applyLoop.start(applier, raftListener);
         readyHandler.start(raftListener);
@@ -166,8 +171,20 @@ public final class RaftLoop {
     }
 
     private void step(Message message) {
+        RaftListener present = listener;
+        if (present != null && commitsBeyondLog(message) && present.logIsOutdated()) {
+            return;
+        }
         forwarded.step(message);
         clock.heard(message.from());
+    }
+
+    /** A leader's heartbeat commits only entries that this member has acknowledged. */
+    private boolean commitsBeyondLog(Message message) {
+        return message.type() == MessageType.HEARTBEAT
+                && message.commit() > raft.lastIndex()
+                && message.term() >= raft.term()
+                && !raft.owesEntries();
     }
 
     /** Reports that a message to this member was lost. */
@@ -243,6 +260,11 @@ public final class RaftLoop {
 
     public long term() {
         return status.term();
+    }
+
+    /** The last entry of the log, whether it is committed or not. */
+    public LogPosition logEnd() {
+        return status.logEnd();
     }
 
     public long committed() {

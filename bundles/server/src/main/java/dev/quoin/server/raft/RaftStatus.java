@@ -1,6 +1,7 @@
 package dev.quoin.server.raft;
 
 import dev.quoin.api.raft.ConfState;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.SoftState;
@@ -25,6 +26,8 @@ final class RaftStatus {
     private volatile long leader;
     private volatile long term;
     private volatile long committed;
+    private volatile long lastIndex;
+    private volatile long lastTerm;
 
     RaftStatus(long id) {
         this.id = id;
@@ -35,6 +38,8 @@ final class RaftStatus {
         term = raft.term();
         leader = softState.leader();
         committed = raft.committed();
+        lastTerm = raft.termAt(raft.lastIndex());
+        lastIndex = raft.lastIndex();
         ConfState configuration = raft.confState();
         soleVoter = !configuration.isJoint()
                 && configuration.voters().size() == 1
@@ -68,6 +73,11 @@ final class RaftStatus {
 
     long term() {
         return term;
+    }
+
+    LogPosition logEnd() {
+        long index = lastIndex;
+        return new LogPosition(lastTerm, index);
     }
 
     long committed() {

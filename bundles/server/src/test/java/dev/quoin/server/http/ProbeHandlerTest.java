@@ -300,6 +300,16 @@ class ProbeHandlerTest {
         }
 
         @Override
+        public String membershipWarning() {
+            return "";
+        }
+
+        @Override
+        public boolean apart() {
+            return false;
+        }
+
+        @Override
         public String growthWarning() {
             return growth;
         }

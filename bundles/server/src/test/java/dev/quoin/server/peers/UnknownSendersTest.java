@@ -50,6 +50,7 @@ class UnknownSendersTest {
         return new UnknownSenders(
                 1,
                 clusterId,
+                false,
                 Set.of(logged),
                 membership,
                 new MemberInquiry(this::answer, clusterId, Duration.ofSeconds(1)),

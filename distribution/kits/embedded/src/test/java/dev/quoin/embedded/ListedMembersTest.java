@@ -133,6 +133,36 @@ class ListedMembersTest extends ClusterFixture {
     }
 
     @Test
+    void aMemberThatLearnsOfAnotherHistoryServesOnlyItsStatusAndASnapshot() throws Exception {
+        SystemEtcd.assumeInstalled();
+        List.of("a", "b").forEach(name -> urls.put(name, Host.freeUrl()));
+        Function<String, MemberBuilder> alone = name -> copy(name).members(name + "=" + urls.get(name));
+        ready(alone.apply("a")).close();
+        EmbeddedMember a = ready(copy("a"));
+        String endpoint = "--endpoints=" + a.clientUrls().get(0);
+        Program.output("etcdctl", endpoint, "put", "k", "v");
+
+        EmbeddedMember b = ready(alone.apply("b"));
+        awaitReason(a, "another cluster than that of b");
+        assertThat(Host.get(a, "/health")).contains(" 503 ");
+        assertThat(Host.get(a, "/livez")).contains(" 200 ");
+        assertThatThrownBy(() -> Program.output("etcdctl", endpoint, "put", "k", "w"))
+                .hasMessageContaining("apart from its cluster");
+        Program.output("etcdctl", endpoint, "endpoint", "status");
+        Program.output(
+                "etcdctl",
+                endpoint,
+                "snapshot",
+                "save",
+                directory.resolve("a.db").toString());
+        assertThat(directory.resolve("a.db")).isNotEmptyFile();
+
+        b.close();
+        ready(copy("b").dataDirectory(directory.resolve("emptied")));
+        assertThat(Host.value(a, "k")).isEqualTo("v");
+    }
+
+    @Test
     void nospaceEndsAfterADeletionWithoutACommand() throws Exception {
         urls.put("a", Host.freeUrl());
         Client client = ready(copy("a").flags("--quota-backend-bytes=1000000")).client();

@@ -66,11 +66,17 @@ public final class Watches {
         }
     }
 
-    /** Ends all streams. */
+    /** Ends all streams, and refuses new ones. */
     public void stopped() {
-        List<Runnable> ended;
         synchronized (open) {
             stopped = true;
+        }
+        endAll();
+    }
+
+    public void endAll() {
+        List<Runnable> ended;
+        synchronized (open) {
             ended = new ArrayList<>(open);
             open.clear();
         }

@@ -59,7 +59,12 @@ public final class LeaseModule {
                 checkpoints,
                 () -> pipeline.guard().revocationEntry(Caller.LOCAL),
                 member.meters());
-        pipeline.scheduleEssential("lease expiry", LeaseExpiry.INTERVAL_MILLIS, expiry);
+        pipeline.scheduleEssential("lease expiry", LeaseExpiry.INTERVAL_MILLIS, () -> {
+            // Nobody can renew a lease at a member that is apart, and its data has to stay as it is.
+            if (!pipeline.guard().isSuspended()) {
+                expiry.run();
+            }
+        });
     }
 
     /**

@@ -1,0 +1,92 @@
+package dev.quoin.server.admission;
+
+import dev.quoin.api.raft.Rafts;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.Booted;
+import dev.quoin.server.config.MembershipFiles;
+import dev.quoin.server.membership.Removal;
+import dev.quoin.server.service.MemberContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Keeps a member out of Raft if its ID is in use. It runs before the transport opens, because the peers would send this process the other
+ * one's messages, and would count its vote twice.
+ */
+final class StartCheck {
+    private final MemberContext member;
+    private final OwnState own;
+    private final MembershipFiles files;
+    private final List<String> recordedUrls;
+    private final Set<Long> logged;
+    private final boolean restored;
+
+    StartCheck(MemberContext member, OwnState own, MembershipFiles files, Booted booted) throws IOException {
+        this.member = member;
+        this.own = own;
+        this.files = files;
+        Rafts rafts = member.dependencies().rafts();
+        recordedUrls = own.joinsByItself() ? booted.recordedUrls(rafts) : List.of();
+        logged = own.joinsByItself() ? booted.memberIds(rafts) : Set.of();
+        restored = booted.isJustRestored();
+    }
+
+    /** Blocks until the listed members have answered, or have had the time for that. */
+    void run() throws IOException, BootException {
+        if (!own.joinsByItself() || member.options().cluster().forceNewCluster()) {
+            return;
+        }
+        Set<String> urls = new TreeSet<>(recordedUrls);
+        urls.addAll(own.listedUrls().values());
+        PeerState self = own.get(member.id());
+        for (PeerState other : own.survey().states(urls, member.id()).join()) {
+            if (other.runs(member.clusterId(), member.id()) && isCopyOf(other)) {
+                refuseCopy(self, other);
+            } else if (restored && logged.size() > 1 && other.hasData() && other.clusterId() == member.clusterId()) {
+                refuseSecondRestore(self, other);
+            }
+        }
+    }
+
+    /** Copies that were restored alike have one ID too, but each has a cluster of its own. {@link Standing} compares those. */
+    private boolean isCopyOf(PeerState other) {
+        return !member.options().isListed()
+                || other.self().name().equals(member.options().name())
+                || other.members().stream().anyMatch(each -> each.id() != member.id() && logged.contains(each.id()));
+    }
+
+    /**
+     * A copy that is not ahead stays obsolete, since it lacks what the other process acknowledges from now on. Beside one that is ahead, the
+     * other process starts again, and comes here in its turn.
+     */
+    private void refuseCopy(PeerState self, PeerState other) throws IOException {
+        if (!member.options().isListed()
+                || !other.details().isReported()
+                || !self.details().logIsAfter(other.details())) {
+            setAside(ObsoleteData.duplicateOf(other));
+        }
+    }
+
+    /** A restore with the same flags gives the same IDs, and Raft would append the cluster's log to the restored data. */
+    private void refuseSecondRestore(PeerState self, PeerState other) throws IOException, BootException {
+        boolean hasRun = other.removal() != Removal.NONE
+                || other.member(member.id())
+                        .filter(each -> !each.clientUrls().isEmpty())
+                        .isPresent();
+        if (hasRun && self.forkFrom(other).isEmpty()) {
+            setAside("the cluster of " + other.self().name() + " began with the snapshot that was restored here");
+        } else if (hasRun || self.contradicts(other)) {
+            throw new BootException(
+                    "this member was restored, but " + other.self().name()
+                            + " runs a cluster with the same IDs and other data. To go back to the snapshot, stop all members and restore"
+                            + " it on each. To join that cluster, empty this member's data directory");
+        }
+    }
+
+    private void setAside(String reason) throws IOException {
+        files.setDeparture(reason);
+        throw new ObsoleteData.FoundException(reason);
+    }
+}

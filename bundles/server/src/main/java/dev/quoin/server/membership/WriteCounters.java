@@ -1,0 +1,17 @@
+package dev.quoin.server.membership;
+
+/**
+ * How far clients have changed a member's data. Elections and membership changes advance none of these counters. They compare two
+ * copies only if one continues the other.
+ *
+ * @param v2Index the index of the v2 tree if that has keys, users or roles, and otherwise 0
+ */
+public record WriteCounters(long revision, long authRevision, long v2Index) {
+
+    /** The counters of a member whose release does not report them. */
+    public static final WriteCounters UNKNOWN = new WriteCounters(-1, -1, -1);
+
+    public boolean isAtLeast(WriteCounters other) {
+        return revision >= other.revision && authRevision >= other.authRevision && v2Index >= other.v2Index;
+    }
+}
