@@ -37,6 +37,7 @@ import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.dispatch.Dispatcher;
+import dev.quoin.server.dispatch.Scope;
 import dev.quoin.server.dispatch.ScopedWatches;
 import dev.quoin.server.http.VersionHandler;
 import dev.quoin.server.membership.ClusterMember;
@@ -61,6 +62,7 @@ public final class OpenedMember {
 
     private final EtcdServer member;
     private final Dispatcher requests;
+    private final Dispatcher gated;
 
     /** What a world gives a member. */
     public record Context(
@@ -74,7 +76,10 @@ public final class OpenedMember {
             MemberExecutors executors,
             RandomGenerator random) {}
 
-    private OpenedMember(EtcdServer member) {
+    private OpenedMember(EtcdServer member, MemberOptions options) {
+        MemberStatus status = new MemberStatus(options);
+        status.started(member);
+        this.gated = new Dispatcher(new Scope(status, "simulation"));
         this.member = member;
         this.requests = new Dispatcher(UngatedMember.scope(member));
     }
@@ -111,8 +116,16 @@ public final class OpenedMember {
                 fatal.accept(cause);
             }
         };
-        return new OpenedMember(
-                ServerLifecycle.open(options, dependencies(options, context), observer, () -> false, found));
+        EtcdServer opened = ServerLifecycle.open(options, dependencies(options, context), observer, () -> false, found);
+        if (options.isListed()) {
+            try {
+                opened.services().automatic().checkStart();
+            } catch (IOException | BootException e) {
+                opened.close();
+                throw e;
+            }
+        }
+        return new OpenedMember(opened, options);
     }
 
     /** Does what precedes {@link #open}, and returns the search whose result it needs, if any. */
@@ -149,6 +162,10 @@ public final class OpenedMember {
     /** Returns why the readiness check {@code membership} fails, or the empty string. */
     public String membershipProblem() {
         return member.services().automatic().problem();
+    }
+
+    public String membershipWarning() {
+        return member.services().automatic().warning();
     }
 
     public String growthWarning() {
@@ -216,6 +233,29 @@ public final class OpenedMember {
 
     public KeyValueRequests keyValues() {
         return requests;
+    }
+
+    /** As {@link #keyValues}, but only while the member serves clients. */
+    public KeyValueRequests gated() {
+        return gated;
+    }
+
+    public Set<String> keys() {
+        try {
+            return store()
+                    .range(
+                            ByteString.copyFromUtf8("k"),
+                            ByteString.copyFromUtf8("l"),
+                            0,
+                            0,
+                            RangeContent.KEYS_AND_VALUES)
+                    .keyValues()
+                    .stream()
+                    .map(pair -> pair.getKey().toStringUtf8())
+                    .collect(Collectors.toSet());
+        } catch (IOException | CompactedException | FutureRevisionException e) {
+            throw new AssertionError(e);
+        }
     }
 
     public Optional<V2Requests> v2() {

@@ -26,8 +26,13 @@ final class DistantCluster {
 
     /** Starts the members, and waits until they serve. */
     DistantCluster(World world) {
+        this(world, world::startMembers);
+    }
+
+    /** Waits until the members that {@code start} starts serve. */
+    DistantCluster(World world, Runnable start) {
         this.world = world;
-        world.startMembers();
+        start.run();
         await("all members serve", () -> members().stream().allMatch(DistantCluster::serves));
         await(
                 "the cluster has its version",
@@ -69,6 +74,12 @@ final class DistantCluster {
 
     static boolean serves(Machine machine) {
         return machine.member() != null && machine.member().service().serving();
+    }
+
+    void enableAuthentication() {
+        call(leader(), "UserAdd", "name: 'root' password: 'plum'");
+        call(leader(), "UserGrantRole", "user: 'root' role: 'root'");
+        call(leader(), "AuthEnable", "");
     }
 
     /** Makes all further calls as this user. */

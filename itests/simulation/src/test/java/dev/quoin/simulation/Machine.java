@@ -13,9 +13,11 @@ import dev.quoin.env.fixture.Toll;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.server.OpenedMember;
 import dev.quoin.server.admission.ClusterSearch;
+import dev.quoin.server.admission.ObsoleteData;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.ListedPlace;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +59,9 @@ final class Machine {
     private String clusterVersion = "";
     private boolean full;
     private boolean closing;
+
+    /** Whether a start may be refused because of what other machines run. */
+    private boolean mayWaitForOthers;
 
     /** Whether its member gave up a part of the log for disk space, and no later process has left a checkpoint. */
     private boolean purgedForSpace;
@@ -119,6 +124,37 @@ final class Machine {
             crash(Crash.LOSE_UNSYNCED);
         }
         wipe();
+    }
+
+    /** Takes it out of service, until it is commissioned again with what it holds. */
+    void decommissionKeepingDisk() {
+        inService = false;
+        crash(Crash.KEEP_UNSYNCED, Integer.MAX_VALUE);
+    }
+
+    /** Returns a snapshot of its volume. */
+    DiskImage copyDisk() {
+        return new DiskImage(platter.crashed(Crash.KEEP_UNSYNCED, random), store.copy());
+    }
+
+    /** Replaces its disk while it is down. */
+    void mount(DiskImage image) {
+        wipe();
+        formerIds.clear();
+        world.machines().forEach(machine -> machine.mayWaitForOthers = true);
+        platter = image.platter().crashed(Crash.KEEP_UNSYNCED, random);
+        store.replaceWith(image.store());
+    }
+
+    /** Creates an empty file, whether it runs or not. */
+    void touch(Path file) {
+        try {
+            platter.delete(file);
+            platter.create(file).close();
+            platter.syncDirectory(file.getParent());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void wipe() {
@@ -248,6 +284,10 @@ final class Machine {
     /** The directory could not be opened: right if it is damaged or its disk fails, and then somebody repairs it. */
     private void refused(MemberProcess born, Exception reason) {
         if (!born.alive()) {
+            return;
+        }
+        if (reason instanceof ObsoleteData.FoundException || (reason instanceof BootException && mayWaitForOthers)) {
+            born.die();
             return;
         }
         if (initialState.equals("existing") && !hasRun) {

@@ -5,6 +5,7 @@ import java.util.List;
 /** Where a machine is reached: by its name while that resolves, and by the address that it got with its latest move. */
 final class MachineAddress {
     private final String name;
+    private String scheme = "http";
     private int moves;
     private boolean resolves = true;
 
@@ -13,11 +14,15 @@ final class MachineAddress {
     }
 
     String namedUrl() {
-        return "http://" + name + ":2380";
+        return scheme + "://" + name + ":2380";
     }
 
     String advertisedUrl() {
         return moves == 0 ? namedUrl() : "http://" + name + "-" + moves + ":2380";
+    }
+
+    void changeScheme() {
+        scheme = scheme.equals("http") ? "https" : "http";
     }
 
     void move() {
@@ -28,11 +33,18 @@ final class MachineAddress {
         resolves = now;
     }
 
-    boolean isAt(List<String> urls) {
+    /** A member adds a leading zero to its port while another one has its URL. */
+    private static List<String> plain(List<String> urls) {
+        return urls.stream().map(url -> url.replace(":02380", ":2380")).toList();
+    }
+
+    boolean isAt(List<String> spelled) {
+        List<String> urls = plain(spelled);
         return (resolves && urls.contains(namedUrl())) || (moves > 0 && urls.contains(advertisedUrl()));
     }
 
     boolean wasEverAt(List<String> urls) {
-        return urls.stream().anyMatch(url -> url.equals(namedUrl()) || url.startsWith("http://" + name + "-"));
+        return plain(urls).stream()
+                .anyMatch(url -> url.endsWith("://" + name + ":2380") || url.startsWith("http://" + name + "-"));
     }
 }

@@ -72,6 +72,14 @@ final class MachineStore implements ActiveBackend {
         replaced = false;
     }
 
+    Pairs copy() {
+        return Objects.requireNonNull(kept).pairs();
+    }
+
+    void replaceWith(Pairs pairs) {
+        kept = new KeptStore(pairs.copy());
+    }
+
     /** Whether it was lost and not found again. */
     boolean lost() {
         return lost != null;

@@ -21,6 +21,7 @@ import dev.quoin.server.OpenedMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -68,7 +69,12 @@ class MemberListScenariosTest {
     }
 
     private Answer<PutResponse> put(String key) {
-        return call(reply -> first().keyValues()
+        return put(copy(0), key);
+    }
+
+    private Answer<PutResponse> put(Machine machine, String key) {
+        return call(reply -> machine.member()
+                .keyValues()
                 .put(
                         Caller.LOCAL,
                         PutRequest.newBuilder()
@@ -123,7 +129,7 @@ class MemberListScenariosTest {
         copies.pass(1_000);
         copies.machines().subList(size / 2, size).forEach(machine -> machine.loseDisk(100));
         copies.pass(2 * MINUTE);
-        assertThat(copy(size - 1).search().waitingFor()).contains("touch " + FORCE);
+        assertThat(copy(size - 1).search().waitingFor()).contains("touch " + FORCE + "' on m1,");
         assertThat(first().membershipProblem()).contains("touch " + FORCE);
 
         copy(0).disk().create(FORCE).close();
@@ -143,22 +149,110 @@ class MemberListScenariosTest {
                 .hasMessageContaining("for another member");
     }
 
-    @Test
-    void twoForcedSurvivorsAreNotReadyAndAdmitNobody() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoForcedSurvivorsBecomeOneClusterUnlessBothHaveTakenWrites(boolean bothWrite) throws IOException {
         start(5, Map.of());
-        copies.machines().subList(2, 5).forEach(machine -> machine.loseDisk(30_000));
-        copy(0).disk().create(FORCE).close();
-        copy(1).disk().create(FORCE).close();
+        copies.pass(1_000);
+        copies.machines().subList(2, 5).forEach(machine -> machine.loseDisk(60_000));
+        copy(0).touch(FORCE);
+        copy(1).touch(FORCE);
         world.network().isolate(copy(0), copies.machines(), Fault.ISOLATION);
         world.invariants().suspend();
+        copies.pass(30_000);
+        put(copy(1), "second").join();
+        if (bothWrite) {
+            put(copy(0), "first").join();
+        }
+        world.network().heal();
+        if (bothWrite) {
+            copies.pass(MINUTE);
+            assertThat(first().membershipProblem()).contains("another cluster than that of m2", "empty its data");
+            assertThat(copies.machines()).noneMatch(OperatedCopies::serves);
+            assertThat(first().holds("first")).isTrue();
+            assertThat(copy(4).search().waitingFor()).contains("different clusters");
+
+            copy(1).crash(Crash.KEEP_UNSYNCED, 20_000);
+            copies.pass(15_000);
+            assertThat(OperatedCopies.serves(copy(0)))
+                    .as("while the other history is only silent")
+                    .isFalse();
+            copy(0).loseDisk(100);
+        }
+        assertAllHaveTheData();
+        assertThat(first().holds("second")).isTrue();
+    }
+
+    @Test
+    void aSurvivorWithWritesThatTheForcedMemberLacksKeepsThem() throws IOException {
+        start(3, Map.of());
+        copies.pass(1_000);
+        world.network().isolate(copy(0), copies.machines(), Fault.ISOLATION);
+        world.invariants().suspend();
+        copies.pass(10_000);
+        put(copy(1), "newer").join();
+        copy(2).loseDisk(100);
+        copy(0).touch(FORCE);
         copies.pass(20_000);
         world.network().heal();
         copies.pass(MINUTE);
-        assertThat(first().membershipProblem()).contains("another cluster than that of m2");
-        assertThat(copy(4).search().waitingFor()).contains("different clusters");
 
-        copy(1).loseDisk(100);
-        assertAllHaveTheData();
+        assertThat(Copies.votes(copy(2))).isTrue();
+        assertThat(first().membershipWarning()).contains("the data of m2 is of another cluster");
+        assertThat(copy(1).member().holds("newer")).isTrue();
+        assertThat(OperatedCopies.serves(copy(1))).isFalse();
+    }
+
+    @Test
+    void aForcedMemberThatIsCutOffDoesNotFollowALeaderThatTheOthersAddedSince() throws IOException {
+        start(5, Map.of());
+        world.invariants().suspend();
+        List<Machine> forcedSide = List.of(copy(0), copy(1));
+        List<Machine> others = copies.machines().subList(2, 5);
+        forcedSide.forEach(one -> others.forEach(other -> {
+            world.network().cut(one, other, Fault.ISOLATION);
+            world.network().cut(other, one, Fault.ISOLATION);
+        }));
+        copy(0).touch(FORCE);
+        copies.await(
+                "the forced member has company",
+                () -> first() != null && first().members(false).size() == 2);
+        Message heartbeat = Message.of(MessageType.HEARTBEAT, first().id(), 4711, 99);
+
+        assertThat(copy(0).transport().receiver.received(heartbeat)).isFalse();
+    }
+
+    @Test
+    void anUnlistedVoterIsNamedAndStaysWhileItRuns() {
+        start(5, Map.of());
+        for (Machine machine : copies.machines().subList(0, 4)) {
+            machine.crash(Crash.KEEP_UNSYNCED);
+            machine.commission(Copies.flags(copies.machines().subList(0, 4)), 0);
+            copies.awaitAllVoting();
+        }
+        assertNothingIsWrittenForAMinute();
+        assertThat(first().membershipWarning()).contains("(m5, ", "--members does not list");
+
+        copy(4).decommission();
+        copies.pass(25_000);
+        assertThat(first().members()).hasSize(5);
+        copies.await("the removal", () -> first().members().size() == 4);
+        assertThat(first().membershipWarning()).isEmpty();
+    }
+
+    @Test
+    void noEmptyClusterIsBootstrappedBesideDataThatWasSetAside() throws IOException {
+        create(3);
+        copy(0).commission(Copies.flags(copies.machines()), 0);
+        copies.pass(1_000);
+        copy(0).disk().createDirectories(Path.of("/data/member.set-aside"));
+        copies.start(() -> 0);
+        copies.pass(MINUTE);
+        assertThat(copy(0).search().waitingFor()).contains("/data/member.set-aside");
+        assertThat(copies.machines()).allMatch(machine -> machine.member() == null);
+
+        copy(0).disk().delete(Path.of("/data/member.set-aside"));
+        copies.awaitAllVoting();
     }
 
     @ParameterizedTest
@@ -280,9 +374,7 @@ class MemberListScenariosTest {
         create(3);
         DistantCluster cluster = new DistantCluster(world);
         Machine leader = cluster.leader();
-        cluster.call(leader, "UserAdd", "name: 'root' password: 'plum'");
-        cluster.call(leader, "UserGrantRole", "user: 'root' role: 'root'");
-        cluster.call(leader, "AuthEnable", "");
+        cluster.enableAuthentication();
         for (Machine follower : cluster.followers()) {
             follower.crash(Crash.KEEP_UNSYNCED);
             follower.commission(Copies.flags(copies.machines()), 0);

@@ -159,6 +159,9 @@ final class RaftInvariants {
 
     /** Looks at a message that leaves a member. */
     void sent(Message message) {
+        if (suspended) {
+            return;
+        }
         if (message.type() == MessageType.VOTE) {
             voted(message.from(), message.term(), message.from());
         } else if (message.type() == MessageType.VOTE_RESP && !message.reject()) {

@@ -298,8 +298,9 @@ final class World {
 
     @Nullable
     Machine machineAt(List<String> peerUrls) {
-        return machines.stream()
-                .filter(machine -> machine.address().wasEverAt(peerUrls))
+        return peerUrls.stream()
+                .flatMap(url ->
+                        machines.stream().filter(machine -> machine.address().wasEverAt(List.of(url))))
                 .findFirst()
                 .orElse(null);
     }
