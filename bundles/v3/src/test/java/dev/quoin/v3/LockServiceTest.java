@@ -49,12 +49,13 @@ class LockServiceTest {
     }
 
     @Test
-    void aWaitersKeyIsRemovedOnceThereIsALeaderAgain() throws Exception {
+    void theMemberItselfRemovesAWaitersKeyOnceThereIsALeaderAgain() throws Exception {
         ScriptedMember member = new ScriptedMember();
         BlockingQueue<TxnRequest> removals = new LinkedBlockingQueue<>();
         member.on("txn", (caller, request, reply) -> {
             if (request instanceof TxnRequest txn && txn.getSuccess(0).hasRequestDeleteRange()) {
-                removals.add(txn);
+                // The caller's token may have expired.
+                removals.add(caller.isLocal() ? txn : TxnRequest.getDefaultInstance());
                 reply.failed(new MemberException(EtcdError.TIMEOUT));
             } else {
                 reply.done(QUEUED);
@@ -70,6 +71,7 @@ class LockServiceTest {
                             () -> LockGrpc.newBlockingStub(loopback.channel()).lock(request))
                     .hasMessageContaining("timed out");
             TxnRequest first = removals.take();
+            assertThat(first).as("the member's own removal").isNotEqualTo(TxnRequest.getDefaultInstance());
             assertThat(first.getCompare(1).getModRevision()).isEqualTo(ScriptedMember.HEADER.getRevision());
             assertThat(removals.take()).isEqualTo(first);
         } finally {

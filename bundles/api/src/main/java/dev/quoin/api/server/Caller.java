@@ -13,7 +13,8 @@ public record Caller(String token, String commonName) {
 
     /**
      * The member's own process, such as its shell and admin socket, which may do what root may. It is recognized by identity,
-     * so no credentials that arrive with a request can name it. Never use it on behalf of a client.
+     * so no credentials that arrive with a request can name it. Never use it on behalf of a client, except to take back
+     * a write that the client was permitted.
      */
     public static final Caller LOCAL = new Caller("", "");
 

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that one Lock or Election call makes, all with the identity of that call's client. Confined to the call's
+ * The requests that one Lock or Election call makes, with the identity of that call's client. Confined to the call's
  * event loop, on which all futures complete.
  */
 final class Session {
@@ -109,21 +109,27 @@ final class Session {
     }
 
     CompletableFuture<TxnResponse> txn(TxnRequest request) {
+        return txn(caller, request);
+    }
+
+    private CompletableFuture<TxnResponse> txn(Caller sender, TxnRequest request) {
         return ask(reply -> {
             KeyValueChecks.check(request, TXN_OPS_MAX, member.level());
-            member.keyValues().txn(caller, request, reply);
+            member.keyValues().txn(sender, request, reply);
         });
     }
 
     /**
-     * Sends a transaction that is harmless at any later time, and repeats it while the cluster is unavailable and the member runs.
+     * Sends a transaction that only takes back this call's own write, and so is harmless at any later time. The member sends it as
+     * itself, since the caller's token may have expired, and repeats it while the cluster is unavailable and the member runs.
      * The call's memory stays charged for that long. The future has the outcome of the first attempt.
      */
     CompletableFuture<TxnResponse> cleanUp(TxnRequest request) {
         memory.retain();
-        return txn(request).whenComplete((response, thrown) -> {
+        return txn(Caller.LOCAL, request).whenComplete((response, thrown) -> {
             if (thrown instanceof MemberException failure
                     && (failure.code() == EtcdError.NO_LEADER.code()
+                            || failure.text().equals(EtcdError.AUTH_OLD_REVISION.text())
                             || failure.text().startsWith(EtcdError.TOO_MANY_REQUESTS.text()))
                     && !failure.text().startsWith(EtcdError.STOPPED.text())) {
                 var unused = loop.after(CLEAN_UP_MILLIS, () -> {
