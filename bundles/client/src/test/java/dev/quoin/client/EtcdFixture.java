@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CallRelay;
+import dev.quoin.itests.support.Intermediary;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.TcpRelay;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real etcd for a test class, with a client behind a relay and a direct one. Each test has its own namespace. */
+/**
+ * The real etcd for a test class, with a client behind a relay and a direct one. Each test has its own namespace. With
+ * {@code -Dthrough=NAME}, that {@link Intermediary} stands between the relay and etcd.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("ci")
 abstract class EtcdFixture {
@@ -38,6 +42,7 @@ abstract class EtcdFixture {
     static final Duration SHORT_TTL = Duration.ofSeconds(2);
 
     static Server etcd;
+    private static Intermediary.Running intermediary;
 
     final BlockingQueue<Status> failures = new LinkedBlockingQueue<>();
     final BlockingQueue<CallRelay.Call<?, ?>> held = new LinkedBlockingQueue<>();
@@ -50,16 +55,21 @@ abstract class EtcdFixture {
     static void startEtcd(@TempDir Path directory) throws IOException {
         etcd = SystemEtcd.start(
                 directory.resolve("data"), "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4");
+        String through = System.getProperty("through");
+        intermediary = through == null ? null : Intermediary.valueOf(through).start(directory, List.of(etcd));
     }
 
     @AfterAll
     static void stopEtcd() {
+        if (intermediary != null) {
+            intermediary.close();
+        }
         etcd.close();
     }
 
     @BeforeEach
     void connect() throws IOException {
-        relay = new TcpRelay(etcd.clientPort());
+        relay = new TcpRelay(intermediary == null ? etcd.clientPort() : intermediary.port());
         client = builder().build();
         direct = builder().endpoints(etcd.endpoint()).build();
     }
@@ -69,6 +79,11 @@ abstract class EtcdFixture {
         client.close();
         direct.close();
         relay.close();
+    }
+
+    /** Such a proxy has its own limit on the size of a request. */
+    static boolean isBehindAGrpcProxy() {
+        return System.getProperty("through", "").endsWith("_PROXY");
     }
 
     ClientBuilder builder() {

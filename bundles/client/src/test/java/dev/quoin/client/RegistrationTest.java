@@ -96,7 +96,8 @@ final class RegistrationTest extends EtcdFixture {
         late.fail(Status.UNAVAILABLE);
         group.put("huge", "x".repeat(1_600_000));
         group.put("kept", "");
-        assertThat(ScriptedMember.failure(group.registered("huge"))).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(ScriptedMember.failure(group.registered("huge")))
+                .isEqualTo(isBehindAGrpcProxy() ? Status.Code.RESOURCE_EXHAUSTED : Status.Code.INVALID_ARGUMENT);
         group.registered("kept").join();
         late.send().join();
         awaitKeys("g/", 2);

@@ -12,11 +12,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +57,15 @@ final class RenewalStreamsTest {
         }
     }
 
+    @Test
+    void aStreamIsHalfClosedOnlyAfterItsAnswerBecauseEtcdsProxyWouldDropThat() {
+        renew(1);
+        Stream stream = streams.remove();
+        assertThat(stream.halfClosed).isFalse();
+        stream.answer();
+        assertThat(stream.halfClosed).isTrue();
+    }
+
     private List<CompletableFuture<LeaseKeepAliveResponse>> renew(int count) {
         var results = LongStream.range(0, count)
                 .mapToObj(id -> client.keepAliveOnce(id, Duration.ZERO))
@@ -81,7 +90,8 @@ final class RenewalStreamsTest {
     }
 
     private final class Stream extends ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
-        private final List<Long> ids = new ArrayList<>();
+        private final List<Long> ids = new CopyOnWriteArrayList<>();
+        private boolean halfClosed;
         private Listener<LeaseKeepAliveResponse> responses;
 
         void answer() {
@@ -106,12 +116,15 @@ final class RenewalStreamsTest {
 
         @Override
         public void halfClose() {
-            streams.add(this);
+            halfClosed = true;
         }
 
         @Override
         public void sendMessage(LeaseKeepAliveRequest request) {
             ids.add(request.getID());
+            if (ids.size() == 1) {
+                streams.add(this);
+            }
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -95,6 +96,10 @@ final class SharedWatchesTest extends EtcdFixture {
     }
 
     @Test
+    @DisabledIfSystemProperty(
+            named = "through",
+            matches = "ETCD_PROXY",
+            disabledReason = "etcd's proxy creates all watchers on one stream, with the token of the first")
     void watchesOutliveTheTokenOfTheirStream() throws Exception {
         etcd.print("user", "add", "root:pw");
         etcd.print("user", "grant-role", "root", "root");

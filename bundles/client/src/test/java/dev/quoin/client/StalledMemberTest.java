@@ -156,8 +156,8 @@ final class StalledMemberTest extends EtcdFixture {
         int before = connections.get();
         long began = System.nanoTime();
         var reads = IntStream.range(0, 200).mapToObj(i -> client.get("absent")).toList();
-        Await.until("seven tries", () -> connections.get() >= before + 7);
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(TICK.multipliedBy(3 * 4 + 7 + 13 + 25));
+        Await.until("five tries", () -> connections.get() >= before + 5);
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(TICK.multipliedBy(4 + 7 + 13 + 25));
         assertThat(reads).noneMatch(CompletableFuture::isDone);
         member.restore();
         reads.forEach(CompletableFuture::join);

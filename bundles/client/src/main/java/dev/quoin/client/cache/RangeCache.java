@@ -205,8 +205,12 @@ public final class RangeCache extends Reconciler implements Watcher.Sink {
                 },
                 failure -> {
                     nextCheck.schedule(store.connection.settings.checkInterval.toNanos());
-                    // A rate limit says nothing about the watch.
-                    if (checked.equals(watcher) && failure.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                    // Neither a rate limit nor a read that waits behind the client's other calls says anything about
+                    // the watch.
+                    boolean busy = failure.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                            || (failure.getCode() == Status.Code.DEADLINE_EXCEEDED
+                                    && store.connection.endpoints.haveServedWithin(READ_TIMEOUT.dividedBy(2)));
+                    if (checked.equals(watcher) && !busy) {
                         failed(failure);
                     }
                 });

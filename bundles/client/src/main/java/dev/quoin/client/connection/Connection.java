@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** A client's way to the cluster, which all of its views share. Thread-safe. */
 public final class Connection {
@@ -18,6 +19,7 @@ public final class Connection {
     public final Endpoints endpoints;
     public final Tokens tokens;
     public final Channel channel;
+    private final Probes probes;
     private final boolean ownsTransport;
     private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
 
@@ -25,8 +27,9 @@ public final class Connection {
         this.settings = settings;
         this.transport = transport;
         this.ownsTransport = ownsTransport;
-        endpoints = new Endpoints(channels, transport, settings);
-        FailoverChannel failover = new FailoverChannel(endpoints, transport, settings);
+        FailoverChannel failover = new FailoverChannel(channels, transport, settings);
+        endpoints = failover.endpoints;
+        probes = failover.probes;
         tokens = failover.tokens;
         channel = failover;
     }
@@ -87,9 +90,18 @@ public final class Connection {
     /** Makes one of the client's own calls. It never throws, and its future completes on the event loop. */
     public <Q, R> CompletableFuture<R> callOnLoop(
             Channel through, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
+        return onLoop(() -> Calls.unary(through, method, request, options.withExecutor(transport.loop)));
+    }
+
+    /** Makes a linearizable read that a view is permitted, like {@link #callOnLoop}. False means that it must be asked again. */
+    public CompletableFuture<Boolean> checkOnLoop(Channel view, CallOptions options) {
+        return onLoop(() -> probes.check(channel, view, options.withExecutor(transport.loop)));
+    }
+
+    private <R> CompletableFuture<R> onLoop(Supplier<CompletableFuture<R>> start) {
         CompletableFuture<R> result = new CompletableFuture<>();
         CompletableFuture<R> call = SafeCaller.call(
-                () -> Calls.unary(through, method, request, options.withExecutor(transport.loop)),
+                start::get,
                 e -> CompletableFuture.failedFuture(Calls.refusedLocally(e).asRuntimeException()));
         // An interceptor or a given channel may use another executor.
         Calls.forward(call, result, transport.loop);

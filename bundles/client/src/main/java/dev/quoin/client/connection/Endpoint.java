@@ -1,84 +1,122 @@
 package dev.quoin.client.connection;
 
-import dev.quoin.rpc.grpc.health.HealthGrpc;
-import dev.quoin.rpc.health.HealthCheckRequest;
-import dev.quoin.rpc.health.HealthCheckResponse;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
-/** One member's channel, the attempts that are open on it, and the outcome of its probes. Times are {@link System#nanoTime}. */
+/**
+ * One connection, the attempts that are open on it, and whether it makes progress. Times are {@link System#nanoTime}.
+ *
+ * <p>A connection is judged as a whole: it has <em>stalled</em> if it has made no progress for {@link #STALL_TICKS} since a probe was
+ * sent. Progress is any response that only a member that applies entries can give, and any data that the probe has to wait behind.
+ * Other responses do not count, because a member whose disk hangs still answers pings, health checks, renewals and serializable reads.
+ */
 final class Endpoint {
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
+    /** An attempt without a response causes a probe after so many ticks, and then at half its age. */
+    static final int SLOW_TICKS = 2;
 
-    /** An attempt of a call, as {@link Monitor} sees it. */
-    interface OpenAttempt {
-        long started();
+    static final int STALL_TICKS = 4;
 
-        boolean isAnswered();
+    /** A wait is evidence only if it is so many times as long as a read that has passed meanwhile. */
+    private static final int SLOWDOWN_MIN = 4;
 
-        /** When the last large part of a response arrived; until then, when the attempt started. */
-        long lastReceived();
+    /** The longest time between the probes of an endpoint that is late or has open attempts. */
+    private static final int PROBE_TICKS_MAX = 20;
 
-        /** Ends the attempt if its call can go on at another endpoint. */
-        void abandon();
+    private static final int OPEN_PROBES_MAX = 6;
 
-        /** Returns a read that this attempt's caller is permitted, if one is known. */
-        default @Nullable ProbeRead permittedRead() {
-            return null;
-        }
+    /** Nothing is heard from a member while a request is on its way to it. At the default tick, this allows for 256 kbit/s. */
+    private static final int UPLOAD_BYTES_PER_TICK = 8 << 10;
 
-        /** Whether it is a stream that waits for further responses, so that its silence tells nothing. */
-        default boolean isLasting() {
-            return false;
+    /** For so long after a lost probe, other calls may be lost too. */
+    private static final int LOSS_TICKS = 240;
+
+    /** An endpoint without a connection is out of service after so many ticks. A balancer accepts one even for a silent member. */
+    private static final int UNCONNECTED_TICKS = 6;
+
+    /** gRPC's specification gives an attempt to connect 20 s. */
+    private static final int CONNECT_TICKS_MAX = 80;
+
+    private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(365);
+
+    record PassedRead(long sent, long answered) {
+        long nanos() {
+            return answered - sent;
         }
     }
 
-    enum Probe {
-        /** gRPC's health check, which shows that the process runs. */
-        HEALTH,
-        /** A linearizable read, which also needs a leader and the store. */
-        READ
-    }
-
-    record PassedRead(long answered, long nanos) {}
+    private record OpenProbe(long sent, CompletableFuture<Boolean> result) {}
 
     final Channel channel;
+    final long tickNanos;
+    private final LongSupplier clock;
     final Set<OpenAttempt> attempts = ConcurrentHashMap.newKeySet();
 
-    /** When the last part of a response to a call or a probe arrived, or the connection was made. */
-    volatile long lastResponse = System.nanoTime();
+    /** When the last part of any response arrived, or the connection was made. */
+    volatile long lastResponse;
 
-    volatile long lastProbe = lastResponse;
+    /** When a response last showed that the member applies entries. */
+    volatile long lastApplied;
 
-    /** The last {@link Probe#READ} that passed. */
-    volatile PassedRead lastRead = new PassedRead(lastResponse, 0);
+    volatile PassedRead lastRead;
 
-    /** When the first probe after the last one that passed was sent; valid while {@link #unconfirmed}. */
-    volatile long unconfirmedSince;
+    /** When it was last seen not to serve. The time until then is no evidence against another endpoint. */
+    volatile long lastOutOfService;
 
-    volatile boolean unconfirmed;
-    volatile boolean probeFailed;
-
-    /** Whether a call has failed here since the last read was sent. Calls that fail at once are never overdue. */
+    /** Whether a call has failed here since the last probe was sent. Calls that fail at once are never overdue. */
     volatile boolean callFailed;
 
-    /** For how many ticks in a row it has had no connection. Only the monitor uses it. */
-    int ticksUnconnected;
+    /** Whether a probe or a health check was sent at {@link #asked}, and nothing has shown since that the member serves. */
+    private volatile boolean waiting;
 
+    private volatile long asked;
+
+    /** When the wait began, or data that was ahead of the probe last arrived. */
+    private volatile long quietSince;
+
+    private volatile boolean failed;
+    private volatile long lastProbe;
+
+    private final Set<OpenProbe> openProbes = ConcurrentHashMap.newKeySet();
+
+    private volatile CompletableFuture<Boolean> healthCheck = CompletableFuture.completedFuture(true);
+
+    // Only the monitor's tick uses these.
+    private int ticksUnconnected;
     private int ticksConnecting;
-    private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(true);
-    private volatile CompletableFuture<?> probeCall = probe;
+    private int lossTicksLeft;
+    private long lastRegularProbe;
+    private PassedRead readAtLastTick;
 
-    Endpoint(Channel channel) {
+    /** A read that passed at least a tick ago. A member answers the reads that it has served together in any order. */
+    private PassedRead settledRead;
+
+    Endpoint(Channel channel, long tickNanos) {
+        this(channel, tickNanos, System::nanoTime);
+    }
+
+    Endpoint(Channel channel, long tickNanos, LongSupplier clock) {
         this.channel = channel;
+        this.tickNanos = tickNanos;
+        this.clock = clock;
+        long now = clock.getAsLong();
+        lastResponse = now;
+        lastOutOfService = now;
+        lastProbe = now;
+        lastRegularProbe = now;
+        lastRead = new PassedRead(now, now);
+        readAtLastTick = lastRead;
+        settledRead = lastRead;
+        lastApplied = now - NEVER_NANOS;
+    }
+
+    long now() {
+        return clock.getAsLong();
     }
 
     /** Starts to connect if it is not. A call on a channel that was shut down fails at once, so that counts as connected. */
@@ -95,86 +133,256 @@ final class Endpoint {
         }
     }
 
-    /** Called once a tick. gRPC for Java waits for a server's first frame without a limit. */
-    void limitConnecting(int ticksMax) {
+    /**
+     * Notes a part of a response.
+     *
+     * @param started when its call started
+     * @param applied whether it shows that the member applies entries
+     */
+    void received(long started, boolean applied) {
+        long now = now();
+        lastResponse = now;
+        if (applied) {
+            lastApplied = now;
+            stopWaiting();
+        } else if (waiting && started - asked < 0) {
+            quietSince = now;
+        }
+    }
+
+    boolean isUnusedFor(int ticks) {
+        return attempts.isEmpty() && ticksSince(lastResponse) >= ticks;
+    }
+
+    boolean isWaiting() {
+        return waiting;
+    }
+
+    boolean isLate() {
+        return waiting && ticksSince(quietSince) >= 1;
+    }
+
+    boolean hasJustBecomeLate() {
+        return waiting && ticksSince(quietSince) == 1;
+    }
+
+    /** Whether new calls should prefer another endpoint. That destroys nothing, so it needs less evidence than a stall. */
+    boolean isSuspect() {
+        return waiting && (failed || ticksSince(quietSince) >= STALL_TICKS);
+    }
+
+    boolean isStalled() {
+        return isStalledFor(STALL_TICKS);
+    }
+
+    private boolean isStalledFor(int ticks) {
+        return waiting
+                && ticksSince(quietSince) >= ticks
+                && (!isSilent() || ticksSince(quietSince) >= ticks + uploadTicks());
+    }
+
+    private long uploadTicks() {
+        return attempts.stream()
+                .filter(attempt -> attempt.awaitsResponse() && attempt.started() - asked < 0)
+                .mapToLong(attempt -> attempt.requestBytes() / UPLOAD_BYTES_PER_TICK)
+                .sum();
+    }
+
+    boolean lacksConnection() {
+        return ticksUnconnected > 0;
+    }
+
+    /** Whether it has stalled or had no connection, for at least so many ticks. */
+    boolean isOutOfService(int ticks) {
+        return isStalledFor(Math.max(ticks, STALL_TICKS)) || ticksUnconnected > Math.max(ticks, UNCONNECTED_TICKS);
+    }
+
+    /** Whether the member has sent anything during this wait, so that the network works. */
+    boolean answers() {
+        return waiting && lastResponse - asked > 0;
+    }
+
+    private boolean isSilent() {
+        return lastResponse - quietSince <= 0;
+    }
+
+    /** Whether it has stalled, and has stayed so for some ticks during which the other has served. */
+    boolean isOutdoneBy(Endpoint other, int ticks) {
+        long since = quietSince - other.lastOutOfService > 0 ? quietSince : other.lastOutOfService;
+        return waiting
+                && other.lastRead.answered() - since > 0
+                && other.isMuchFasterThan(since, ticks)
+                && (!openProbes.isEmpty() || lastProbe - since >= 0)
+                && !other.isSuspect()
+                && other.isConnected()
+                && isStalled();
+    }
+
+    private boolean isMuchFasterThan(long waitingSince, int ticksMin) {
+        return ticksSince(waitingSince) >= ticksMin && now() - waitingSince > SLOWDOWN_MIN * lastRead.nanos();
+    }
+
+    private boolean isOvertaken(long started) {
+        return settledRead.sent() - started > 0 && isMuchFasterThan(started, STALL_TICKS);
+    }
+
+    /**
+     * Whether a balancer by call has probably given this attempt to a stalled member. A call that later probes overtake may just
+     * be expensive, so that counts only on a connection on which they have also overtaken a probe.
+     */
+    boolean hasLost(OpenAttempt attempt) {
+        return lossTicksLeft > 0 && attempt.awaitsResponse() && isOvertaken(attempt.started());
+    }
+
+    /** A slow member's health checks must not use up the call's time, so one answer during the wait is enough. */
+    boolean needsHealthCheck(long waitingSince, long remainingNanos) {
+        return remainingNanos > STALL_TICKS * tickNanos
+                && lastResponse - waitingSince < 0
+                && ticksSince(lastResponse) >= STALL_TICKS
+                && !isSuspect();
+    }
+
+    /** Advances its counts, and dials at once if asked to. */
+    void tick(boolean dial) {
+        limitConnecting();
+        ticksUnconnected = isConnected() ? 0 : ticksUnconnected + 1;
+        if (ticksUnconnected > 0 || isSuspect()) {
+            lastOutOfService = now();
+        }
+        if (ticksUnconnected > 0) {
+            stopWaiting();
+            if (dial) {
+                resetBackoff();
+            }
+        }
+        settledRead = readAtLastTick;
+        readAtLastTick = lastRead;
+        lossTicksLeft = Math.max(0, lossTicksLeft - 1);
+        openProbes.forEach(probe -> {
+            if (isOvertaken(probe.sent()) && probe.result().cancel(false)) {
+                lossTicksLeft = LOSS_TICKS;
+            }
+        });
+    }
+
+    /** gRPC for Java waits for a server's first frame without a limit. */
+    private void limitConnecting() {
         if (!(channel instanceof ManagedChannel managed) || managed.getState(false) != ConnectivityState.CONNECTING) {
             ticksConnecting = 0;
-        } else if (++ticksConnecting > ticksMax) {
+        } else if (++ticksConnecting > CONNECT_TICKS_MAX) {
             ticksConnecting = 0;
             managed.enterIdle();
         }
     }
 
-    /** Sends a probe, unless one is under way. Completes with whether it passed, after the fields have the outcome. */
-    CompletableFuture<Boolean> probe(Probe kind) {
+    /** @param callsAtRisk whether some endpoint that has attempts is late, so that they may need another */
+    void probeIfDue(Probes probes, boolean callsAtRisk) {
+        if (ticksUnconnected > 0) {
+            return;
+        }
+        long unprobed = ticksSince(lastProbe);
+        boolean due;
+        if (waiting && !openProbes.isEmpty()) {
+            // A balancer by call may give the next one to another member.
+            due = unprobed >= Math.max(1, Math.min(ticksSince(asked) / 2, PROBE_TICKS_MAX));
+        } else {
+            due = ((callsAtRisk || callFailed) && unprobed >= SLOW_TICKS)
+                    || (waiting && unprobed >= PROBE_TICKS_MAX)
+                    || attempts.stream().anyMatch(attempt -> isOverdue(attempt, unprobed));
+        }
+        if (due) {
+            boolean silent = waiting && isSilent();
+            probe(probes);
+            if (silent) {
+                var unused = checkHealth();
+            }
+        } else if (!waiting
+                && ticksSince(lastRegularProbe) >= PROBE_TICKS_MAX
+                && ticksSince(lastApplied) >= PROBE_TICKS_MAX
+                && attempts.stream().anyMatch(attempt -> ticksSince(attempt.started()) >= STALL_TICKS)) {
+            // The silence of a stream tells nothing.
+            lastRegularProbe = now();
+            probes.ifPermitted(() -> probe(probes));
+        }
+    }
+
+    private boolean isOverdue(OpenAttempt attempt, long unprobed) {
+        long age = ticksSince(attempt.started());
+        return attempt.awaitsResponse()
+                && age >= (attempt.isLogin() ? STALL_TICKS : SLOW_TICKS)
+                && unprobed >= Math.min(age / 2, PROBE_TICKS_MAX);
+    }
+
+    void probe(Probes probes) {
+        startWaiting();
+        if (openProbes.size() >= OPEN_PROBES_MAX) {
+            return;
+        }
+        long sent = now();
+        lastProbe = sent;
+        callFailed = false;
+        OpenProbe probe = new OpenProbe(sent, probes.send(channel));
+        openProbes.add(probe);
+        Calls.onDone(probe.result(), (passed, cancelled) -> {
+            openProbes.remove(probe);
+            if (cancelled == null && passed) {
+                lastRead = new PassedRead(sent, now());
+                received(sent, true);
+            } else if (cancelled == null) {
+                failed = true;
+            }
+        });
+    }
+
+    /** Sends gRPC's health check, unless one is under way. The future completes after the outcome has been noted. */
+    CompletableFuture<Boolean> checkHealth() {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         synchronized (this) {
-            if (!probe.isDone()) {
-                return probe;
+            if (!healthCheck.isDone()) {
+                return healthCheck;
             }
-            probe = result;
-            lastProbe = System.nanoTime();
-            if (kind == Probe.READ) {
-                callFailed = false;
-            }
-            if (!unconfirmed) {
-                unconfirmedSince = lastProbe;
-                unconfirmed = true;
-            }
+            healthCheck = result;
         }
-        Calls.onDone(send(kind), (serving, failure) -> {
-            // A refusal for the lack of a token is an answer too.
-            boolean passed = failure == null ? serving : !RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
-            if (passed) {
-                lastResponse = System.nanoTime();
-                if (kind == Probe.READ) {
-                    lastRead = new PassedRead(lastResponse, lastResponse - lastProbe);
-                }
-                forgetProbes();
-            } else {
-                probeFailed = true;
+        startWaiting();
+        CompletableFuture<Boolean> call = Probes.checkHealth(channel);
+        Calls.onDone(result, (noted, cancelled) -> call.cancel(false));
+        Calls.onDone(call, (serving, unanswered) -> {
+            if (unanswered == null) {
+                lastResponse = now();
             }
-            result.complete(passed);
+            if (unanswered != null || !serving) {
+                failed = true;
+            } else if (lastProbe - asked < 0) {
+                stopWaiting();
+            }
+            result.complete(true);
         });
         return result;
     }
 
-    private CompletableFuture<Boolean> send(Probe kind) {
-        // The application's executor may be busy, which says nothing about the member.
-        CallOptions options = Calls.withTimeout(PROBE_TIMEOUT).withExecutor(Runnable::run);
-        if (kind == Probe.HEALTH) {
-            return track(Calls.map(
-                    Calls.unary(channel, HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance(), options),
-                    response -> response.getStatus() != HealthCheckResponse.ServingStatus.NOT_SERVING));
+    private synchronized void startWaiting() {
+        if (!waiting) {
+            asked = now();
+            quietSince = asked;
+            failed = false;
+            waiting = true;
         }
-        for (OpenAttempt attempt : attempts) {
-            ProbeRead permitted = attempt.permittedRead();
-            if (permitted != null) {
-                // A stalled member can refuse an expired token, or a user who is at a rate limit.
-                return track(permitted.send(channel, options))
-                        .exceptionallyCompose(failure -> RetryPolicy.isOutcomeUnknown(Status.fromThrowable(failure))
-                                ? CompletableFuture.failedFuture(failure)
-                                : track(ProbeRead.anonymous().send(channel, options)));
-            }
-        }
-        return track(ProbeRead.anonymous().send(channel, options));
     }
 
-    private CompletableFuture<Boolean> track(CompletableFuture<Boolean> call) {
-        probeCall = call;
-        return call;
+    private void stopWaiting() {
+        waiting = false;
     }
 
-    synchronized boolean awaitsProbe() {
-        return !probe.isDone();
+    boolean hasFailed() {
+        return waiting && failed;
     }
 
-    void forgetProbes() {
-        unconfirmed = false;
-        probeFailed = false;
+    void cancelProbes() {
+        openProbes.forEach(probe -> probe.result().cancel(false));
+        healthCheck.cancel(false);
     }
 
-    void cancelProbe() {
-        probeCall.cancel(false);
+    private long ticksSince(long time) {
+        return (now() - time) / tickNanos;
     }
 }

@@ -3,6 +3,7 @@ package dev.quoin.client.connection;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,12 +33,15 @@ public final class Endpoints {
     private final AtomicBoolean reconnecting = new AtomicBoolean();
     private volatile boolean closed;
 
-    Endpoints(Map<String, Channel> named, Transport transport, Settings settings) {
+    Endpoints(Map<String, Channel> named, Transport transport, Probes probes, Settings settings) {
+        long tickNanos = settings.monitorTick.toNanos();
         table = new Table(
                 List.copyOf(named.keySet()),
-                named.values().stream().map(Endpoint::new).toList());
+                named.values().stream()
+                        .map(channel -> new Endpoint(channel, tickNanos))
+                        .toList());
         this.transport = transport;
-        monitor = new Monitor(() -> table.endpoints(), this::swap, transport, settings);
+        monitor = new Monitor(() -> table.endpoints(), this::swap, transport, probes, settings);
     }
 
     public List<String> names() {
@@ -52,13 +56,13 @@ public final class Endpoints {
         List<Endpoint> next = new ArrayList<>();
         for (Channel channel : named.values()) {
             Endpoint known = dropped.remove(channel);
-            next.add(known == null ? new Endpoint(channel) : known);
+            next.add(known == null ? new Endpoint(channel, monitor.tickNanos) : known);
         }
         table = new Table(List.copyOf(named.keySet()), List.copyOf(next));
         current.set(Math.max(0, next.indexOf(preferred)));
         observed.retainAll(next);
         dropped.values().removeIf(monitor::drain);
-        dropped.values().forEach(Endpoint::cancelProbe);
+        dropped.values().forEach(Endpoint::cancelProbes);
         waiters.forEach(Waiter::wake);
         monitor.start();
         return List.copyOf(dropped.keySet());
@@ -102,7 +106,7 @@ public final class Endpoints {
             if (!endpoint.isConnected()) {
                 continue;
             }
-            if (!monitor.isSuspect(endpoint)) {
+            if (!endpoint.isSuspect()) {
                 current.compareAndSet(first, index);
                 return endpoint;
             }
@@ -115,12 +119,27 @@ public final class Endpoints {
     @Nullable
     Endpoint connectedAfter(int places) {
         monitor.reconnect();
+        if (table.endpoints().size() == 1) {
+            Endpoint only = connected();
+            return only == null ? null : monitor.bypass(only);
+        }
         List<Endpoint> usable = table.endpoints().stream()
-                .filter(endpoint -> endpoint.isConnected() && !monitor.isSuspect(endpoint))
+                .filter(endpoint -> endpoint.isConnected() && !endpoint.isSuspect())
                 .toList();
         return usable.isEmpty()
                 ? connected()
                 : usable.get(Math.floorMod(usable.indexOf(current()) + places, usable.size()));
+    }
+
+    /** Whether a further copy of a request can take another connection than the first. */
+    public boolean canSendCopies() {
+        return table.endpoints().size() > 1 || monitor.isProbing();
+    }
+
+    /** Whether a member has served any call within this time. A check that has timed out has then only waited behind other calls. */
+    public boolean haveServedWithin(Duration time) {
+        long since = System.nanoTime() - time.toNanos();
+        return table.endpoints().stream().anyMatch(endpoint -> endpoint.lastApplied - since > 0);
     }
 
     /** Moves on from an endpoint that failed a call, unless another call has done so. */
@@ -135,13 +154,13 @@ public final class Endpoints {
         failed(current());
     }
 
-    /** Probes an endpoint, and runs the action once: when the probe ends, after a tick or the given time, or when closed. */
+    /** Checks an endpoint's health, and runs the action once: when the check ends, after a tick or the given time, or when closed. */
     Waiter awaitProbe(Endpoint endpoint, long nanos, Runnable action) {
-        if (endpoint.unconfirmed) {
+        if (endpoint.isWaiting()) {
             monitor.reconnect();
         }
         Waiter waiter = pause(Math.min(nanos, monitor.tickNanos), action);
-        Calls.onDone(endpoint.probe(Endpoint.Probe.HEALTH), (passed, failure) -> waiter.wake());
+        Calls.onDone(endpoint.checkHealth(), (passed, failure) -> waiter.wake());
         return waiter;
     }
 

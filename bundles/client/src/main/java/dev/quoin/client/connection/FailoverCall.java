@@ -156,7 +156,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             return;
         }
         attempts++;
-        SendTracer tracer = new SendTracer(endpoint);
+        AttemptProgress progress = new AttemptProgress(endpoint);
+        SendTracer tracer = new SendTracer(bytes -> progress.part(firstMessage, bytes));
         Context previous = context.attach();
         ClientCall<Q, R> call;
         try {
@@ -165,7 +166,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         } finally {
             context.detach(previous);
         }
-        Attempt attempt = new Attempt(endpoint, token, call, tracer);
+        Attempt attempt = new Attempt(progress, token, call, tracer);
         if (channel.endpoints.monitor.isProbing()) {
             endpoint.attempts.add(attempt);
         }
@@ -202,6 +203,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                         + sized.getSerializedSize() + " vs. " + channel.maxSendBytes + ")"));
             }
             firstMessage = firstMessage == null ? message : firstMessage;
+            channel.probes.sent(method, message, headers);
             if (!ended && (delegate == null || method.getType().clientSendsOneMessage())) {
                 messages.add(message);
             }
@@ -267,10 +269,9 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    private final class Attempt extends Listener<R> implements Endpoint.OpenAttempt {
-        private final long begun = System.nanoTime();
+    private final class Attempt extends Listener<R> implements OpenAttempt {
         private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
-        private final Endpoint endpoint;
+        private final AttemptProgress progress;
         private final CompletableFuture<String> token;
         private final Listener<R> responses = requireNonNull(listener);
         private final ClientCall<Q, R> call;
@@ -278,8 +279,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         private volatile @Nullable Metadata responseHeaders;
         private boolean answered;
 
-        Attempt(Endpoint endpoint, CompletableFuture<String> token, ClientCall<Q, R> call, SendTracer tracer) {
-            this.endpoint = endpoint;
+        Attempt(AttemptProgress progress, CompletableFuture<String> token, ClientCall<Q, R> call, SendTracer tracer) {
+            this.progress = progress;
             this.token = token;
             this.call = call;
             this.tracer = tracer;
@@ -287,33 +288,30 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public long started() {
-            return begun;
+            return progress.started;
         }
 
         @Override
-        public boolean isAnswered() {
-            return phase.get() != Phase.WAITING || firstMessage == null;
+        public boolean awaitsResponse() {
+            return phase.get() == Phase.WAITING
+                    && firstMessage != null
+                    && !AttemptProgress.mayWait(method, firstMessage);
         }
 
         @Override
-        public boolean isLasting() {
-            return firstMessage != null && RetryPolicy.isReopened(method);
+        public boolean isLogin() {
+            return Tokens.isLogin(method);
         }
 
         @Override
-        public @Nullable ProbeRead permittedRead() {
-            return ProbeRead.of(firstMessage, headers, channel.tokens.latestFor(token.join()));
-        }
-
-        @Override
-        public long lastReceived() {
-            return tracer.lastReceived;
+        public int requestBytes() {
+            return firstMessage instanceof MessageLite sized ? sized.getSerializedSize() : 0;
         }
 
         @Override
         public void abandon() {
             boolean reopened = RetryPolicy.isReopened(method);
-            // After the headers a large response may be on its way, with the probe's behind it.
+            // After the headers, the member has done the work.
             boolean resent = responseHeaders == null
                     && abandoned.get() <= channel.endpoints.names().size();
             if ((repeatable || options.getOption(Calls.RECONCILED))
@@ -334,10 +332,11 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             if (phase.compareAndExchange(Phase.WAITING, Phase.ANSWERED) == Phase.ABANDONED) {
                 return;
             }
-            endpoint.lastResponse = System.nanoTime();
+            progress.message(firstMessage, message);
             channel.endpoints.firstConnection.answered();
             if (!answered) {
                 answered = true;
+                channel.probes.answered(firstMessage, headers, message);
                 responses.onHeaders(responseHeaders == null ? new Metadata() : responseHeaders);
             }
             responses.onMessage(message);
@@ -352,13 +351,13 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onClose(Status received, Metadata trailers) {
-            endpoint.attempts.remove(this);
+            progress.endpoint.attempts.remove(this);
             boolean moved = phase.getAndSet(Phase.CLOSED) == Phase.ABANDONED;
-            Status remote = moved ? ABANDONED : RetryPolicy.normalize(received);
+            Status remote = moved ? ABANDONED : RetryPolicy.normalize(method, received);
             Status status = localStatus == null ? remote : localStatus;
             if (RetryPolicy.blamesEndpoint(status)) {
-                endpoint.callFailed = true;
-                channel.endpoints.failed(endpoint);
+                progress.endpoint.callFailed = true;
+                channel.endpoints.failed(progress.endpoint);
             }
             boolean renewed = Tokens.isRejection(status.getDescription()) && channel.tokens.invalidate(token);
             if (status.isOk() || answered || !method.getType().clientSendsOneMessage()) {

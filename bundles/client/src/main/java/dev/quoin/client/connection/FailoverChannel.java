@@ -4,19 +4,22 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
+import java.util.Map;
 
 /** The channel of a client: adds failover and the authentication token to every call. */
 final class FailoverChannel extends Channel {
     final Endpoints endpoints;
     final Transport transport;
     final Tokens tokens;
+    final Probes probes;
     final long failoverNanos;
     final int maxSendBytes;
 
-    FailoverChannel(Endpoints endpoints, Transport transport, Settings settings) {
-        this.endpoints = endpoints;
+    FailoverChannel(Map<String, Channel> channels, Transport transport, Settings settings) {
         this.transport = transport;
         tokens = new Tokens(this, transport, settings);
+        probes = new Probes(tokens, settings);
+        endpoints = new Endpoints(channels, transport, probes, settings);
         failoverNanos = settings.failoverTimeout.toNanos();
         maxSendBytes = settings.maxSendBytes;
     }

@@ -13,18 +13,18 @@ import java.util.function.BiPredicate;
  * member may be about to answer. Only the monitor's tick calls this.
  */
 final class Redialer {
-    /** A balancer may choose the stalled member again, so the first tries follow each other in time to keep a lease. */
-    private static final int QUICK_TRIES = 3;
-
     private static final int PAUSE_TICKS_MIN = 4;
     private static final int PAUSE_TICKS_MAX = 64;
+
+    /** A stall that comes sooner after the last one shows that the new connection has fared no better. */
+    private static final int CALM_TICKS = 2 * PAUSE_TICKS_MAX;
 
     private static final int SPARES_MAX = 3;
 
     private static final class Spare {
         final Endpoint stalled;
         final Endpoint fresh;
-        boolean probed;
+        int probes;
 
         Spare(Endpoint stalled, Endpoint fresh) {
             this.stalled = stalled;
@@ -33,17 +33,16 @@ final class Redialer {
     }
 
     private final Transport transport;
+    private final Probes probes;
     private final BiPredicate<Endpoint, Endpoint> swap;
-
-    /** The replaced connections that still have open attempts. */
-    final List<Endpoint> retired = new ArrayList<>();
-
     private final List<Spare> spares = new ArrayList<>();
     private int tries;
     private int pauseTicks;
+    private int calmTicks;
 
-    Redialer(Transport transport, BiPredicate<Endpoint, Endpoint> swap) {
+    Redialer(Transport transport, Probes probes, BiPredicate<Endpoint, Endpoint> swap) {
         this.transport = transport;
+        this.probes = probes;
         this.swap = swap;
     }
 
@@ -51,26 +50,28 @@ final class Redialer {
      * Takes the next step.
      *
      * @param stalled the endpoints to try in turn; none if no new connection is needed
-     * @param isBetter whether a spare that has passed its probe should replace a stalled endpoint
      */
-    void tick(List<Endpoint> stalled, BiPredicate<Endpoint, Endpoint> isBetter) {
+    void tick(List<Endpoint> stalled) {
         pauseTicks = Math.max(0, pauseTicks - 1);
-        retired.removeIf(endpoint -> endpoint.attempts.isEmpty());
+        calmTicks = stalled.isEmpty() ? Math.min(CALM_TICKS, calmTicks + 1) : 0;
+        tries = calmTicks == CALM_TICKS ? 0 : tries;
         boolean passed = false;
         for (Spare spare : List.copyOf(spares)) {
-            if (!stalled.contains(spare.stalled) || spare.fresh.probeFailed) {
+            if (!stalled.contains(spare.stalled) || spare.fresh.hasFailed()) {
                 discard(spare);
-            } else if (spare.fresh.isConnected() && !spare.probed) {
-                spare.probed = true;
-                var unused = spare.fresh.probe(Endpoint.Probe.READ);
-            } else if (spare.probed && spare.fresh.isConnected() && !spare.fresh.unconfirmed) {
+            } else if (spare.fresh.isWaiting() || !spare.fresh.isConnected()) {
+                spare.fresh.lastOutOfService = System.nanoTime();
+            } else if (spare.probes == 0
+                    || (spare.probes == 1 && spare.fresh.lastRead.nanos() > spare.fresh.tickNanos)) {
+                // A first probe that has waited for a quorum says nothing about the connection's speed.
+                spare.probes++;
+                spare.fresh.lastOutOfService = System.nanoTime();
+                spare.fresh.probe(probes);
+            } else if (isBetter(spare) && swap.test(spare.stalled, spare.fresh)) {
+                spares.remove(spare);
+                return;
+            } else {
                 passed = true;
-                if (isBetter.test(spare.fresh, spare.stalled) && swap.test(spare.stalled, spare.fresh)) {
-                    spares.remove(spare);
-                    retired.add(spare.stalled);
-                    hangUp(spare.stalled);
-                    return;
-                }
             }
         }
         if (pauseTicks == 0 && !passed && !stalled.isEmpty()) {
@@ -81,38 +82,34 @@ final class Redialer {
         }
     }
 
+    /** Streams stay on the old connection for longer, so this takes less evidence. A lease may depend on it. */
+    private static boolean isBetter(Spare spare) {
+        return spare.stalled.lacksConnection() || spare.stalled.isOutdoneBy(spare.fresh, Endpoint.SLOW_TICKS);
+    }
+
     private void dial(Endpoint stalled) {
-        tries++;
-        int pause =
-                (int) Math.min(PAUSE_TICKS_MAX, Math.scalb((double) PAUSE_TICKS_MIN, Math.max(0, tries - QUICK_TRIES)));
+        int pause = (int) Math.min(PAUSE_TICKS_MAX, Math.scalb((double) PAUSE_TICKS_MIN, tries++));
         pauseTicks = pause - ThreadLocalRandom.current().nextInt(pause / PAUSE_TICKS_MIN);
         Channel channel = transport.dialAgain(stalled.channel);
         if (channel != null) {
-            Endpoint fresh = new Endpoint(channel);
+            Endpoint fresh = new Endpoint(channel, stalled.tickNanos);
             spares.add(new Spare(stalled, fresh));
             var unused = fresh.isConnected();
         }
     }
 
-    /** The cluster answers quickly again, so the next stall is a new one. */
-    void resetBackoff() {
-        tries = 0;
-        pauseTicks = Math.min(pauseTicks, PAUSE_TICKS_MIN);
-    }
-
+    /** The client is idle or closed, so the next stall is a new one. */
     void discard() {
+        tries = 0;
+        pauseTicks = 0;
         List.copyOf(spares).forEach(this::discard);
     }
 
     private void discard(Spare spare) {
         spares.remove(spare);
-        hangUp(spare.fresh);
+        spare.fresh.cancelProbes();
+        transport.hangUp(spare.fresh.channel);
         // An orderly shutdown would wait for a connection that a silent member never completes.
         ((ManagedChannel) spare.fresh.channel).shutdownNow();
-    }
-
-    private void hangUp(Endpoint endpoint) {
-        endpoint.cancelProbe();
-        transport.hangUp(endpoint.channel);
     }
 }

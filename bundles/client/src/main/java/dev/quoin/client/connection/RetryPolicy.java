@@ -37,11 +37,31 @@ public final class RetryPolicy {
         return REOPENED.contains(method.getFullMethodName());
     }
 
-    /** A lost connection is {@code UNAVAILABLE}, as in Go. gRPC for Java says {@code UNKNOWN} where a write notices it first. */
-    static Status normalize(Status status) {
-        return status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof IOException cause
-                ? Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(cause)
-                : status;
+    /** Gives a failure the code that its cause has in Go's client, where it has arrived as {@code UNKNOWN}. */
+    static Status normalize(MethodDescriptor<?, ?> method, Status status) {
+        if (status.getCode() != Status.Code.UNKNOWN) {
+            return status;
+        } else if (status.getCause() instanceof IOException cause) {
+            // gRPC for Java says so where a write is the first to notice a lost connection.
+            return Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(cause);
+        }
+        // The errors of the Lock and Election services have no other code.
+        String text = method.getFullMethodName().startsWith("etcdserverpb.") ? status.getDescription() : null;
+        return text == null ? status : codeOf(text).withDescription(text).withCause(status.getCause());
+    }
+
+    /** etcd's gRPC proxy passes on only the text of an error. These are the errors on which the client acts. */
+    private static Status codeOf(String text) {
+        return switch (text) {
+            case "etcdserver: requested lease not found" -> Status.NOT_FOUND;
+            case "etcdserver: permission denied" -> Status.PERMISSION_DENIED;
+            case "etcdserver: too many requests" -> Status.RESOURCE_EXHAUSTED;
+            case "etcdserver: mvcc: required revision has been compacted",
+                    "etcdserver: mvcc: required revision is a future revision" -> Status.OUT_OF_RANGE;
+            case "etcdserver: no leader", "etcdserver: leader changed", "etcdserver: server stopped" ->
+                Status.UNAVAILABLE;
+            default -> text.startsWith("etcdserver: request timed out") ? Status.UNAVAILABLE : Status.UNKNOWN;
+        };
     }
 
     /** Whether another endpoint may do better. */

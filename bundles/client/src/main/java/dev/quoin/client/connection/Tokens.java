@@ -1,7 +1,9 @@
 package dev.quoin.client.connection;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
+import dev.quoin.client.progress.TokenExpiry;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import io.grpc.CallOptions;
@@ -9,6 +11,8 @@ import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,9 @@ public final class Tokens {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final CompletableFuture<String> NONE = CompletableFuture.completedFuture("");
 
+    /** A token that seems to have less time left shows that the clocks differ. */
+    private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
+
     private static final long CALLBACK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final Channel channel;
@@ -27,6 +34,9 @@ public final class Tokens {
     private final Settings settings;
     private final @Nullable SuppliedTokens supplied;
     private @Nullable CompletableFuture<String> token;
+
+    /** When the token of the last login expires, if it tells. The next call logs in again instead of being refused first. */
+    private volatile Instant expiry = Instant.MAX;
 
     Tokens(Channel channel, Transport transport, Settings settings) {
         this.channel = channel;
@@ -43,7 +53,22 @@ public final class Tokens {
         return supplied != null;
     }
 
-    private boolean canRenew() {
+    /** Whether the client has credentials of its own. */
+    public boolean areUsed() {
+        return canRenew() || settings.token != null;
+    }
+
+    /** Returns the token that a caller has put in the headers, or the empty string. */
+    static String of(Metadata headers) {
+        String given = headers.get(HEADER);
+        return requireNonNullElse(given == null ? headers.get(AUTHORIZATION) : given, "");
+    }
+
+    static boolean isLogin(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName().equals("etcdserverpb.Auth/Authenticate");
+    }
+
+    boolean canRenew() {
         return settings.user != null || areSupplied();
     }
 
@@ -59,15 +84,19 @@ public final class Tokens {
 
     /** The token for a call; empty if it needs none. */
     CompletableFuture<String> forCall(MethodDescriptor<?, ?> method, Metadata headers) {
-        if ((!canRenew() && settings.token == null)
-                || headers.containsKey(HEADER)
-                || headers.containsKey(AUTHORIZATION)
-                || method.getFullMethodName().equals("etcdserverpb.Auth/Authenticate")) {
+        return !areUsed() || headers.containsKey(HEADER) || headers.containsKey(AUTHORIZATION) || isLogin(method)
+                ? NONE
+                : current();
+    }
+
+    /** The client's own token, which it first gets if it has none. */
+    CompletableFuture<String> current() {
+        if (!areUsed()) {
             return NONE;
         }
         CompletableFuture<String> fresh = new CompletableFuture<>();
         synchronized (this) {
-            if (token != null && !token.isCompletedExceptionally()) {
+            if (token != null && (!token.isDone() || isValid(token))) {
                 return token;
             }
             token = fresh;
@@ -87,11 +116,13 @@ public final class Tokens {
                 && String.valueOf(status.getDescription()).contains("revision of auth store is old");
     }
 
-    /** Returns the successor of a token that a call has used, if there is one yet. It does not ask for a new one. */
-    synchronized String latestFor(String earlier) {
-        return earlier.isEmpty() || token == null || !token.isDone() || token.isCompletedExceptionally()
-                ? earlier
-                : token.join();
+    /** Returns the client's own token if it needs no login first. */
+    synchronized @Nullable CompletableFuture<String> atHand() {
+        return !areUsed() ? NONE : token != null && token.isDone() && isValid(token) ? token : null;
+    }
+
+    private boolean isValid(CompletableFuture<String> done) {
+        return !done.isCompletedExceptionally() && Instant.now().isBefore(expiry);
     }
 
     private void authenticate(CompletableFuture<String> result) {
@@ -102,8 +133,12 @@ public final class Tokens {
         CallOptions options = Calls.withTimeout(settings.requestTimeout).withExecutor(transport::runOnTimer);
         Calls.onDone(Calls.unary(channel, AuthGrpc.getAuthenticateMethod(), request, options), (response, failure) -> {
             if (failure == null) {
+                expiry = TokenExpiry.of(response.getToken())
+                        .filter(Instant.now().plus(LIFETIME_MIN)::isBefore)
+                        .orElse(Instant.MAX);
                 result.complete(response.getToken());
             } else if (String.valueOf(failure.getMessage()).contains("authentication is not enabled")) {
+                expiry = Instant.MAX;
                 // All calls wait for this login, so it does not wait long for the application.
                 var unused = transport.schedule(() -> result.complete(""), CALLBACK_NANOS_MAX);
                 transport.dispatch(() -> {

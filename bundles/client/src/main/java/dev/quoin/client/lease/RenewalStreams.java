@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +39,9 @@ final class RenewalStreams {
     /** The longest time for which a renewal waits for others to share its stream. */
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** The longest time for which a renewal waits until the stream of the last one has ended. */
+    private static final long CLOSING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** Renewals share a stream only if these are equal. */
     private record Options(
             Duration timeout, int earlierCopies, @Nullable Executor executor) {}
@@ -49,6 +53,9 @@ final class RenewalStreams {
     private final AtomicInteger unanswered = new AtomicInteger();
     private final Map<Options, List<Renewal>> unsent = new HashMap<>();
     private boolean flushScheduled;
+
+    /** The ends of the streams on which a lease's last renewal was answered, while they are still to come. */
+    private final Map<Long, CompletableFuture<Boolean>> closing = new ConcurrentHashMap<>();
 
     RenewalStreams(Channel channel, Endpoints endpoints) {
         this.channel = channel;
@@ -65,6 +72,18 @@ final class RenewalStreams {
             long leaseId, Duration timeout, int earlierCopies, @Nullable Executor executor) {
         Renewal renewal = new Renewal(leaseId, new CompletableFuture<>());
         Options options = new Options(timeout, earlierCopies, executor);
+        CompletableFuture<Boolean> closed = closing.get(leaseId);
+        if (closed == null) {
+            add(options, renewal);
+        } else {
+            // While an earlier stream has the lease, etcd's gRPC proxy answers only after a third of the TTL.
+            var unused = endpoints.pause(CLOSING_NANOS_MAX, () -> closed.complete(false));
+            Calls.onDone(closed, (inTime, never) -> add(options, renewal));
+        }
+        return renewal.result();
+    }
+
+    private void add(Options options, Renewal renewal) {
         int size = Math.min(RENEWALS_PER_STREAM_MAX, 1 + unanswered.getAndIncrement() / UNANSWERED_STEP);
         Calls.onDone(renewal.result(), (response, failure) -> unanswered.decrementAndGet());
         List<Renewal> full = null;
@@ -84,7 +103,6 @@ final class RenewalStreams {
         } else if (schedule) {
             var unused = endpoints.pause(LINGER_NANOS, this::flush);
         }
-        return renewal.result();
     }
 
     private void flush() {
@@ -112,20 +130,22 @@ final class RenewalStreams {
                         .withExecutor(options.executor())
                         .withOption(Calls.IDEMPOTENT, true)
                         .withOption(Calls.EARLIER_COPIES, options.earlierCopies()));
-        call.start(new Responses(options, batch), new Metadata());
+        call.start(new Responses(call, options, batch), new Metadata());
         call.request(batch.size() + 1);
         for (Renewal renewal : batch) {
             call.sendMessage(
                     LeaseKeepAliveRequest.newBuilder().setID(renewal.leaseId()).build());
         }
-        call.halfClose();
     }
 
     private final class Responses extends ClientCall.Listener<LeaseKeepAliveResponse> {
+        private final ClientCall<?, ?> call;
         private final Options options;
         private final List<Renewal> open;
+        private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-        Responses(Options options, List<Renewal> batch) {
+        Responses(ClientCall<?, ?> call, Options options, List<Renewal> batch) {
+            this.call = call;
             this.options = options;
             this.open = new ArrayList<>(batch);
         }
@@ -135,7 +155,15 @@ final class RenewalStreams {
             // etcd's gRPC proxy does not keep the order of the requests.
             for (int i = 0; i < open.size(); i++) {
                 if (open.get(i).leaseId() == response.getID()) {
-                    open.remove(i).result().complete(response);
+                    Renewal answered = open.remove(i);
+                    closing.put(answered.leaseId(), closed);
+                    Calls.onDone(closed, (inTime, never) -> closing.remove(answered.leaseId(), closed));
+                    if (open.isEmpty()) {
+                        // Only now, as in Go's client: etcd's gRPC proxy answers nothing on a stream that is
+                        // half-closed.
+                        call.halfClose();
+                    }
+                    answered.result().complete(response);
                     return;
                 }
             }
@@ -143,6 +171,7 @@ final class RenewalStreams {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            closed.complete(true);
             Status.Code code = status.getCode();
             boolean concernsAll = code == Status.Code.UNAVAILABLE
                     || code == Status.Code.DEADLINE_EXCEEDED

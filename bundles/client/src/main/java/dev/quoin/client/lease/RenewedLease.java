@@ -26,6 +26,9 @@ public final class RenewedLease {
     /** With several endpoints, a renewal that has no answer after this part of the TTL is also sent to the next. */
     private static final int COPIES_PER_TTL = 10;
 
+    /** With one endpoint a copy needs a further connection, so it is sent only when the lease is in danger. */
+    private static final int COPIES_PER_TTL_ALONE = 4;
+
     private final Store store;
     private final RenewalStreams renewals;
     private final Transport transport;
@@ -46,6 +49,7 @@ public final class RenewedLease {
     private long round;
 
     private int copies;
+    private int unansweredCopies;
 
     RenewedLease(Store store, RenewalStreams renewals, long id, @Nullable Consumer<LeaseKeepAliveResponse> listener) {
         this.store = store;
@@ -130,6 +134,7 @@ public final class RenewedLease {
         }
         round++;
         copies = 0;
+        unansweredCopies = 0;
         acknowledged = true;
         lastFailure = null;
         extend(sent, granted);
@@ -166,9 +171,11 @@ public final class RenewedLease {
             if (done.isDone() || ofRound != round) {
                 return;
             }
-            earlier = copies++;
-            if (!alone) {
-                renewAfter(ofRound, ttl.toNanos() / COPIES_PER_TTL);
+            earlier = alone ? unansweredCopies : copies;
+            copies++;
+            unansweredCopies++;
+            if (store.connection.endpoints.canSendCopies()) {
+                renewAfter(ofRound, ttl.toNanos() / (alone ? COPIES_PER_TTL_ALONE : COPIES_PER_TTL));
             }
         }
         long sent = System.nanoTime();
@@ -197,6 +204,13 @@ public final class RenewedLease {
                 || status.getCode() == Status.Code.NOT_FOUND) {
             lose(status);
         } else {
+            retry(ofRound);
+        }
+    }
+
+    private synchronized void retry(long ofRound) {
+        if (ofRound == round) {
+            unansweredCopies--;
             renewAfter(ofRound, RETRY_NANOS);
         }
     }

@@ -1,11 +1,7 @@
 package dev.quoin.client.reconcile;
 
-import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
-import dev.quoin.client.keys.KeyRange;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
-import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
@@ -36,17 +32,25 @@ public final class ClusterProbe extends Reconciler {
         long millis = Math.min(TIMEOUT_MILLIS_MAX, store.connection.settings.failoverTimeout.toMillis());
         // The deadline is later than the end of the failover, whose status says why there is no connection.
         CallOptions options = Calls.withTimeout(INTERVAL.plusMillis(millis));
-        RangeRequest probe = KeyRange.revisionProbe(ByteString.copyFromUtf8("health"));
-        await(store.call(KVGrpc.getRangeMethod(), probe, options), response -> answered(), failure -> {
-            // The user needs no permission for that key, and may be at a rate limit.
+        await(store.connection.checkOnLoop(store.channel, options), this::checked, failure -> {
+            // The user may lack the permission or be at a rate limit, or the read may have waited behind the client's
+            // other calls.
             if (failure.getCode() == Status.Code.PERMISSION_DENIED
-                    || failure.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+                    || failure.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                    || (failure.getCode() == Status.Code.DEADLINE_EXCEEDED
+                            && store.connection.endpoints.haveServedWithin(INTERVAL))) {
                 answered();
             } else {
                 backOff(failure);
                 onResult.accept(failure);
             }
         });
+    }
+
+    private void checked(boolean conclusive) {
+        if (conclusive) {
+            answered();
+        }
     }
 
     private void answered() {

@@ -27,6 +27,9 @@ public final class RevisionCheck {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** A member audits each refusal, so the interval doubles so often while the reads are refused, at every second one. */
+    private static final int DOUBLINGS_MAX = 8;
+
     private final Connection connection;
     private final Channel channel;
     private final Set<Watcher> watchers;
@@ -35,6 +38,7 @@ public final class RevisionCheck {
     private boolean reading;
     private boolean urgent;
     private int failures;
+    private int refusalsInARow;
     private long streamsChecked = System.nanoTime();
 
     RevisionCheck(Connection connection, Channel channel, Set<Watcher> watchers) {
@@ -53,7 +57,8 @@ public final class RevisionCheck {
         if (watchers.isEmpty()) {
             next.cancel();
         } else {
-            next.schedule(connection.settings.checkInterval.toNanos());
+            int doublings = Math.min(DOUBLINGS_MAX, refusalsInARow / 2);
+            next.schedule(connection.settings.checkInterval.toNanos() << doublings);
         }
     }
 
@@ -91,11 +96,14 @@ public final class RevisionCheck {
                 (response, failure) -> {
                     reading = false;
                     if (failure == null) {
+                        refusalsInARow = 0;
                         compare(checked, passed, response.getHeader().getRevision());
                         checkStreams(response.getHeader());
                     } else {
                         failures++;
-                        urgent |= wasUrgent && RetryPolicy.blamesEndpoint(Status.fromThrowable(failure));
+                        Status status = Status.fromThrowable(failure);
+                        refusalsInARow += RetryPolicy.isOutcomeUnknown(status) ? 0 : 1;
+                        urgent |= wasUrgent && RetryPolicy.blamesEndpoint(status);
                     }
                     interested.clear();
                     next.cancel();

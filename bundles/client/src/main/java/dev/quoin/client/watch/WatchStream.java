@@ -41,7 +41,7 @@ final class WatchStream {
     private final WatchStreams streams;
     private final Map<Long, Watcher> created = new LinkedHashMap<>();
     private final Set<Watcher> unsent = new LinkedHashSet<>();
-    private final StreamProgress progress = new StreamProgress();
+    private final StreamProgress progress;
     private final DelayedTask progressOverdue;
     private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
 
@@ -54,6 +54,7 @@ final class WatchStream {
 
     private Runnable onEnd = () -> {};
     private boolean awaitsCreation;
+    private boolean probing;
     private long creations;
     private int progressRepeats;
     private boolean ended;
@@ -61,6 +62,7 @@ final class WatchStream {
     WatchStream(WatchStreams streams) {
         this.streams = streams;
         endpoints = streams.connection.endpoints.names();
+        progress = new StreamProgress(streams.connection.tokens.areUsed());
         progressOverdue = new DelayedTask(streams.connection.transport, this::onProgressOverdue);
     }
 
@@ -115,7 +117,14 @@ final class WatchStream {
         if (state == StreamProgress.State.STALLED) {
             end(Status.UNAVAILABLE.withDescription("the watch's member has stalled, so the watch is opened again"));
         } else if (state == StreamProgress.State.BEHIND && !awaitsCreation && !created.isEmpty()) {
-            create(StreamProgress.probe(created.values().iterator().next().key(), read));
+            WatchRequest probe =
+                    progress.probe(created.values().iterator().next().key(), read);
+            if (probe.hasCreateRequest()) {
+                probing = true;
+                create(probe.getCreateRequest());
+            } else {
+                send(probe.toBuilder());
+            }
         }
     }
 
@@ -181,7 +190,7 @@ final class WatchStream {
     }
 
     private void route(WatchResponse response) {
-        progress.received(response);
+        boolean answersProbe = progress.received(response);
         boolean canceled = response.getCanceled() || response.getCompactRevision() != 0;
         Watcher watcher = created.get(response.getWatchId());
         if (awaitsCreation && (response.getCreated() || (canceled && creations == 1))) {
@@ -195,6 +204,8 @@ final class WatchStream {
             watcher.received(response);
         } else if (response.getWatchId() == Watcher.NO_ID && canceled) {
             List.copyOf(created.values()).forEach(each -> streams.canceled(this, each, response, false));
+        } else if (answersProbe) {
+            repeatProgressRequest();
         } else if (response.getWatchId() == Watcher.NO_ID) {
             progressOverdue.cancel();
             for (Watcher asking : select(each -> each.wantsProgress)) {
@@ -220,13 +231,20 @@ final class WatchStream {
         } else if (!refused) {
             cancel(response.getWatchId());
             // A server drops a progress request while a watcher starts in the future, as a probe does.
-            if (created.values().stream().anyMatch(each -> each.wantsProgress)) {
-                requestProgress();
-            }
+            repeatProgressRequest();
+        } else if (probing) {
+            progress.refused();
         }
+        probing = false;
         awaitsCreation = false;
         createNext();
         streams.assign();
+    }
+
+    private void repeatProgressRequest() {
+        if (created.values().stream().anyMatch(each -> each.wantsProgress)) {
+            requestProgress();
+        }
     }
 
     void requestProgress() {

@@ -128,7 +128,10 @@ public final class Watcher {
             // Either this member lags, or the store was restored.
             streams.revisions.checkNow();
         }
-        storeRevision = Math.max(storeRevision, revision);
+        // For a watcher that joins another, etcd's gRPC proxy repeats the start revision, which may be in the future.
+        if (revision != startRevision || response.getHeader().getMemberId() != 0) {
+            storeRevision = Math.max(storeRevision, revision);
+        }
         tokenRenewals = 0;
         if (nextRevision == 0) {
             nextRevision = revision + 1;

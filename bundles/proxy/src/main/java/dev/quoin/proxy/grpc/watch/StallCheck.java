@@ -11,6 +11,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -27,9 +28,6 @@ final class StallCheck {
     private final Collection<Upstream> upstreams;
 
     private boolean running;
-
-    /** Since the last success. A read that has only met the stalled member is no reason to try the older tokens. */
-    private int refusals;
 
     /** @param interval zero for no checks */
     StallCheck(Backend reads, ScheduledExecutorService loop, Duration interval, Collection<Upstream> upstreams) {
@@ -56,21 +54,29 @@ final class StallCheck {
             running = false;
             return;
         }
-        Futures.onDone(read(), loop, (response, failure) -> {
+        // The newest token is the likeliest to be valid.
+        Optional<Upstream> reader = upstreams.stream().filter(Upstream::mayRead).reduce((older, newer) -> newer);
+        if (reader.isEmpty()) {
+            checkLater();
+            return;
+        }
+        Futures.onDone(read(reader.get().anyKey()), loop, (response, failure) -> {
             checkLater();
             if (failure == null) {
-                refusals = 0;
                 List.copyOf(upstreams).forEach(upstream -> upstream.checkAgainst(response.getHeader()));
-            } else if (Upstream.isFinal(Status.fromThrowable(failure))) {
-                refusals++;
+            } else if (isRefusal(Status.fromThrowable(failure))) {
+                reader.get().readRefused();
             }
         });
     }
 
-    /** The proxy has no credentials, so it reads a watched key as its watcher. The newest token is the likeliest to be valid. */
-    private CompletableFuture<RangeResponse> read() {
-        List<Upstream> all = List.copyOf(upstreams);
-        Feeds.Key watched = all.get(Math.floorMod(-1 - refusals, all.size())).anyKey();
+    /** A rate limit passes. */
+    private static boolean isRefusal(Status status) {
+        return Upstream.isFinal(status) && status.getCode() != Status.Code.RESOURCE_EXHAUSTED;
+    }
+
+    /** The proxy has no credentials, so it reads a watched key as its watcher. */
+    private CompletableFuture<RangeResponse> read(Feeds.Key watched) {
         return reads.call(
                 new Caller(watched.identity(), false, "", Context.ROOT),
                 KVGrpc.getRangeMethod(),

@@ -4,6 +4,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.client.Client;
 import dev.quoin.client.progress.StreamProgress;
+import dev.quoin.client.progress.TokenExpiry;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Identity;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
@@ -69,6 +70,8 @@ final class Upstream {
     private @Nullable Stream stream;
     /** The newest revision that the cluster has reported. */
     private long revision;
+    /** Whether a read with its identity has been refused since a watch was last created. */
+    private boolean readRefused;
 
     /** @param cluster calls back on the loop */
     Upstream(Client cluster, ScheduledExecutorService loop, Identity identity) {
@@ -79,6 +82,16 @@ final class Upstream {
 
     boolean isEmpty() {
         return slots.isEmpty();
+    }
+
+    /** Whether its identity may still read. A member audits each refusal. */
+    boolean mayRead() {
+        return !readRefused
+                && !TokenExpiry.hasPassed(identity.token().isEmpty() ? identity.authorization() : identity.token());
+    }
+
+    void readRefused() {
+        readRefused = true;
     }
 
     /** Returns the range of one feed. There must be one. */
@@ -163,7 +176,7 @@ final class Upstream {
 
         private final Fragments fragments =
                 new Fragments(MemoryBudget.PROCESS.account().open(Charge.Kind.REQUEST));
-        private final StreamProgress progress = new StreamProgress();
+        private final StreamProgress progress = new StreamProgress(!identity.equals(Identity.ANONYMOUS));
         private long progressRound;
 
         Stream() {
@@ -200,14 +213,17 @@ final class Upstream {
             if (state == StreamProgress.State.STALLED) {
                 call.cancel("the member has stalled", null);
             } else if (state == StreamProgress.State.BEHIND && creating.isEmpty()) {
-                creating.add(response -> {
-                    if (!response.getCanceled()) {
-                        cancel(response.getWatchId());
-                    }
-                });
-                call.sendMessage(WatchRequest.newBuilder()
-                        .setCreateRequest(StreamProgress.probe(anyKey().key(), read))
-                        .build());
+                WatchRequest probe = progress.probe(anyKey().key(), read);
+                if (probe.hasCreateRequest()) {
+                    creating.add(response -> {
+                        if (response.getCanceled()) {
+                            progress.refused();
+                        } else {
+                            cancel(response.getWatchId());
+                        }
+                    });
+                }
+                call.sendMessage(probe);
             }
         }
 
@@ -230,13 +246,15 @@ final class Upstream {
             if (!isCurrent()) {
                 return;
             }
-            progress.received(response);
+            boolean answersProbe = progress.received(response);
             revision = Math.max(revision, response.getHeader().getRevision());
             Slot slot = byId.get(response.getWatchId());
             if (response.getCreated()) {
                 creating.remove().accept(response);
             } else if (response.getWatchId() == Feed.ALL_WATCHES) {
-                progressed(response);
+                if (!answersProbe) {
+                    progressed(response);
+                }
             } else if (slot != null) {
                 receive(slot.feed, response);
             } else {
@@ -251,6 +269,7 @@ final class Upstream {
                 feed.fail(reasonOf(response));
                 return;
             }
+            readRefused = false;
             slot.id = response.getWatchId();
             slot.createdAt = response.getHeader().getRevision();
             slot.caughtUp = feed.resumeAt > slot.createdAt;
