@@ -11,6 +11,8 @@ import dev.quoin.env.fixture.Crash;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
@@ -18,12 +20,14 @@ import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.OpenedMember;
+import dev.quoin.server.bootstrap.InitialCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -201,6 +205,28 @@ class MemberListScenariosTest {
         assertThat(first().membershipWarning()).contains("the data of m2 is of another cluster");
         assertThat(copy(1).member().holds("newer")).isTrue();
         assertThat(OperatedCopies.serves(copy(1))).isFalse();
+        assertThat(copy(1).removed()).isFalse();
+    }
+
+    /** Release 1.3.0 leaves no record of a force, so only their own quorum tells the others that they were not removed. */
+    @Test
+    void aQuorumStaysBesideAMemberThatAnEarlierReleaseHasForced() throws IOException {
+        start(3, Map.of());
+        Set<Long> ids = first().members(false);
+        world.network().isolate(copy(0), copies.machines(), Fault.ISOLATION);
+        world.invariants().suspend();
+        copy(0).touch(FORCE);
+        copies.pass(30_000);
+        put("alone").join();
+        copy(0).disk().delete(Path.of("/data/member/snap/forks"));
+        copy(0).crash(Crash.KEEP_UNSYNCED, 100);
+        world.network().heal();
+        copies.pass(MINUTE);
+
+        assertThat(copy(1).member().members(false)).isEqualTo(ids);
+        assertThat(copies.machines()).noneMatch(Machine::removed);
+        assertThat(OperatedCopies.serves(copy(0))).isFalse();
+        assertThat(put(copy(1), "more")).isCompleted();
     }
 
     @Test
@@ -217,9 +243,76 @@ class MemberListScenariosTest {
         copies.await(
                 "the forced member has company",
                 () -> first() != null && first().members(false).size() == 2);
+        copies.pass(2_000);
+        copy(0).crash(Crash.KEEP_UNSYNCED, 100);
+        copies.await("its restart", () -> first() != null);
         Message heartbeat = Message.of(MessageType.HEARTBEAT, first().id(), 4711, 99);
 
         assertThat(copy(0).transport().receiver.received(heartbeat)).isFalse();
+    }
+
+    private void restore(Machine machine, DiskImage snapshot, String members) throws Exception {
+        InitialCluster cluster = InitialCluster.of(machine.name(), members, List.of(machine.peerUrl()), "etcd-cluster");
+        machine.decommission();
+        machine.mount(snapshot.restored(cluster, machine.clock()));
+        machine.commission(Copies.flags(copies.machines()), 0);
+    }
+
+    /** Time passes without the check that there is only one cluster. */
+    private void runFor(long millis, BooleanSupplier never) {
+        long end = world.scheduler().nowMillis() + millis;
+        world.runUntil(
+                () -> never.getAsBoolean() || world.scheduler().nowMillis() >= end,
+                millis + 1_000,
+                Violation.NOT_WHOLE_IN_TIME,
+                "time passes");
+        assertThat(never.getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void aMinorityOfTheListAsksTheOthersBeforeItServes() throws Exception {
+        start(3, Map.of());
+        world.invariants().suspend();
+        restore(copy(0), copy(0).copyDisk(), "m1=http://m1:2380");
+
+        runFor(10_000, () -> OperatedCopies.serves(copy(0)));
+        assertThat(first().membershipProblem()).contains("another cluster than that of m2, m3");
+    }
+
+    @Test
+    void leasesDoNotExpireOnAMemberThatIsApart() throws Exception {
+        start(3, Map.of());
+        world.invariants().suspend();
+        LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(10).build();
+        this.<LeaseGrantResponse>call(reply -> first().leases().grant(Caller.LOCAL, grant, reply))
+                .join();
+        restore(copy(0), copy(0).copyDisk(), "m1=http://m1:2380");
+
+        runFor(30_000, () -> false);
+        assertThat(first().leaseCount()).isOne();
+        assertThat(copy(1).member().leaseCount()).isZero();
+    }
+
+    @Test
+    void aSecondRestoreWithTheSameIdsDoesNotJoinTheRunningCluster() throws Exception {
+        start(3, Map.of());
+        world.invariants().suspend();
+        String members = "m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380";
+        DiskImage earlier = copy(0).copyDisk();
+        put("later").join();
+        DiskImage later = copy(0).copyDisk();
+        copies.machines().forEach(Machine::decommission);
+        for (Machine machine : copies.machines()) {
+            restore(machine, earlier, members);
+        }
+        copies = new Copies(world);
+        assertAllHaveTheData();
+
+        restore(copy(0), later, members);
+        runFor(20_000, () -> first() != null);
+
+        restore(copy(0), earlier, members);
+        assertAllHaveTheData();
     }
 
     @Test

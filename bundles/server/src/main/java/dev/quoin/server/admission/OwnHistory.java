@@ -88,7 +88,8 @@ final class OwnHistory {
             if (own.isApartFrom(other)) {
                 apart.put(name, other);
                 together.remove(name);
-            } else if (other.hasData()) {
+            } else if (other.hasData()
+                    && member.membership().member(other.self().id()) != null) {
                 together.add(name);
             }
         }

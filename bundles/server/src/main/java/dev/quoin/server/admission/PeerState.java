@@ -207,11 +207,11 @@ public record PeerState(
     /** A leader knows every ID that its history has had. Of two other members, the one that is further ahead knows the other. */
     private boolean disowns(PeerState other) {
         if (removal != Removal.NONE) {
-            // A quorum that removes a member has all that this member has applied.
-            return isCaughtUp()
-                    && details.isReported()
-                    && details.writes().revision() < other.details.writes().revision()
-                    && other.member(other.self.id()).isPresent();
+            // A quorum that removes a member has all that this member has applied, and that member does not go on
+            // leading.
+            boolean isNewer = details.isReported()
+                    && details.writes().revision() < other.details.writes().revision();
+            return isCaughtUp() && other.member(other.self.id()).isPresent() && (isNewer || other.leads());
         }
         return isCaughtUp() && !knows(other) && (leads() || (other.isCaughtUp() && !other.knows(this)));
     }

@@ -99,6 +99,12 @@ class StandingTest {
     }
 
     @Test
+    void aForcedMemberWithWritesOfItsOwnKeepsThem() {
+        PeerState forced = alone(1, new WriteCounters(11, 1, 0), force(1, 2, 3));
+        assertThat(kind(forced, alone(2, new WriteCounters(50, 1, 0)))).isEqualTo(Kind.APART);
+    }
+
+    @Test
     void aForcedMemberDoesNotGiveWayToOlderDisks() {
         PeerState forced = alone(1, AT_FORK, force(1, 2, 3));
         assertThat(kind(forced, alone(2, AT_FORK))).isEqualTo(Kind.GIVES_WAY);
