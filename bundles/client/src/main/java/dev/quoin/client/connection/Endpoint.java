@@ -275,8 +275,11 @@ final class Endpoint {
         }
     }
 
-    /** @param callsAtRisk whether some endpoint that has attempts is late, so that they may need another */
-    void probeIfDue(Probes probes, boolean callsAtRisk) {
+    /**
+     * @param callsAtRisk whether some endpoint that has attempts is late, so that they may need another
+     * @param alone whether it is the only endpoint. Otherwise it has one probe at a time, which spares a cluster that is slow.
+     */
+    void probeIfDue(Probes probes, boolean callsAtRisk, boolean alone) {
         if (ticksUnconnected > 0) {
             return;
         }
@@ -292,7 +295,9 @@ final class Endpoint {
         }
         if (due) {
             boolean silent = waiting && isSilent();
-            probe(probes);
+            if (alone || openProbes.isEmpty()) {
+                probe(probes);
+            }
             if (silent) {
                 var unused = checkHealth();
             }

@@ -127,7 +127,7 @@ final class Monitor {
                 endpoint.attempts.stream()
                         .filter(attempt -> left || endpoint.hasLost(attempt))
                         .forEach(OpenAttempt::abandon);
-                endpoint.probeIfDue(probes, callsAtRisk);
+                endpoint.probeIfDue(probes, callsAtRisk, listed.size() == 1);
             }
         }
     }
