@@ -42,7 +42,7 @@ final class IntermediariesTest {
     @EnumSource(Intermediary.class)
     void theRecipesWork(Intermediary intermediary, @TempDir Path directory) throws Exception {
         try (Intermediary.Running running = intermediary.start(directory, cluster.members());
-                Mischief mischief = new Mischief(intermediary.ordinal());
+                Mischief mischief = new Mischief(intermediary.name().hashCode());
                 Client direct = Client.builder()
                         .endpoints(cluster.endpoints().split(","))
                         .build();
