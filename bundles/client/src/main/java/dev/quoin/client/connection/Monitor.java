@@ -22,6 +22,9 @@ final class Monitor {
     /** So long a client with several endpoints takes a stall of all of them for a lack of quorum, if one still answers. */
     private static final int QUORUM_TICKS = 64;
 
+    /** So long it waits for that answer, which many clients ask for at once. A lease of the default TTL outlasts this. */
+    private static final int ANSWER_TICKS = 12;
+
     /** So long an unused {@link #bypass} stays open for the next late renewal. */
     private static final int BYPASS_TICKS = 64;
 
@@ -133,7 +136,8 @@ final class Monitor {
     }
 
     private static boolean needsNewConnection(List<Endpoint> all) {
-        int ticks = all.size() > 1 && all.stream().anyMatch(Endpoint::answers) ? QUORUM_TICKS : 0;
+        int patience = all.stream().anyMatch(Endpoint::answers) ? QUORUM_TICKS : ANSWER_TICKS;
+        int ticks = all.size() > 1 ? patience : 0;
         return all.stream().allMatch(endpoint -> endpoint.isOutOfService(ticks));
     }
 

@@ -205,10 +205,11 @@ final class HealthyConnectionsTest {
                 .isLessThanOrEqualTo(remediesWithoutAQuorum(seed, true, false) * 6 / 5);
     }
 
+    /** Without probes there are no remedies here, and so no ratio. A client whose health check is late may try a connection. */
     @Seeded(count = 1)
     void probesAddLittleToALossOfQuorumBySilentMembers(long seed) throws Exception {
         assertThat(remediesWithoutAQuorum(seed, false, true))
-                .isLessThanOrEqualTo(remediesWithoutAQuorum(seed, false, false) * 6 / 5);
+                .isLessThanOrEqualTo(remediesWithoutAQuorum(seed, false, false) + CLIENTS / 20);
     }
 
     private int remediesWithoutAQuorum(long seed, boolean crash, boolean probes) throws Exception {
