@@ -94,7 +94,7 @@ final class DeployBadPluginsTest {
         long began = System.nanoTime();
         boolean update = row.startsWith("engine update");
         if (update) {
-            deployer.succeeds("apply", bundle.file(1, "", "engine: bad, trial: 0s"));
+            switchTo("bad");
         }
         CompletableFuture<String> apply = startApply(row);
         if (row.equals("engine trial keeps")) {
@@ -133,12 +133,18 @@ final class DeployBadPluginsTest {
         if (update) {
             assertThat(victim.log()).doesNotContain("rebuilding the backend");
             assertNothingLost(victim, "bad");
-            deployer.succeeds("apply", bundle.file(1, "", "engine: xodus, trial: 0s"));
+            switchTo("xodus");
         } else if (row.matches("engine (examination|copy|trial) .*")) {
             assertNothingLost(victim, "xodus");
         }
         System.out.println("The row '" + row + "' passed in "
                 + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
+    }
+
+    /** The jar is packed anew, so each member that uses its engine restarts. */
+    private void switchTo(String engine) throws IOException {
+        deployer.succeeds("apply", bundle.file(1, "", "engine: " + engine + ", trial: 0s"));
+        load.takeFailures();
     }
 
     /** The restart empties the member's caches. */
