@@ -137,6 +137,7 @@ final class InstallTest {
 
         assertThat(member.quoin("bundles", "--all")).doesNotContain("com.example");
         assertThat(member.data().resolve("quoin.bundles").toFile().list()).isNullOrEmpty();
+        assertThat(member.log()).containsPattern("failed with an exception.*Caused by.*com.example.Absent");
     }
 
     @Test
