@@ -44,7 +44,7 @@ final class BundleMember implements Member, GatedMember, AutoCloseable {
 
     @Override
     public boolean serving() {
-        return supervisor.status().caughtUp() != null;
+        return supervisor.status().answering() != null;
     }
 
     @Override

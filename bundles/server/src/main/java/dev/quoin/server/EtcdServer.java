@@ -91,7 +91,7 @@ final class EtcdServer implements AutoCloseable {
         peers = new PeerPath(
                 settings, dependencies, booted, state, checkpoints, this::toldOfRemoval, this::heardOtherLeader);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
-        peers.connect(consensus, observer::fatal);
+        peers.connect(consensus, this::takesMessages, observer::fatal);
 
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
         quota = state.quota(options, dependencies.meters());
@@ -212,13 +212,18 @@ final class EtcdServer implements AutoCloseable {
         return services.automatic().apart();
     }
 
+    /** Whether the member takes calls. One that is apart may never catch up, and answers for its own data once it has replayed that. */
+    boolean answers() {
+        return ready() || (!apart().isEmpty() && state.applied().get() >= loop().committed());
+    }
+
     boolean closed() {
         return closed;
     }
 
     /** What the member waits for; the empty string once it is ready. */
     String waitingFor() {
-        if (ready()) {
+        if (answers()) {
             return "";
         } else if (events.ready()) {
             return "asking the listed members that its cluster lacks";
@@ -336,6 +341,10 @@ final class EtcdServer implements AutoCloseable {
 
     private void heardOtherLeader(String what) {
         services.automatic().heardOtherLeader(what);
+    }
+
+    private boolean takesMessages() {
+        return services.automatic().takesMessages();
     }
 
     private void toldOfRemoval(long sender) {

@@ -47,9 +47,9 @@ final class MemberStatus implements RequestSource {
     }
 
     @Override
-    public @Nullable MemberRequests caughtUp() {
+    public @Nullable MemberRequests answering() {
         EtcdServer server = running;
-        return server != null && server.ready() ? server.services().requests() : null;
+        return server != null && server.answers() ? server.services().requests() : null;
     }
 
     @Override

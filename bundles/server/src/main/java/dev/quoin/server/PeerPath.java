@@ -30,6 +30,7 @@ import dev.quoin.server.snapshot.SnapshotTrees;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -140,11 +141,11 @@ final class PeerPath implements AutoCloseable {
     }
 
     /** Routes incoming messages and snapshots to the Raft loop. Call it before the executors start. */
-    void connect(Consensus consensus, Consumer<Throwable> fatal) {
+    void connect(Consensus consensus, BooleanSupplier takesMessages, Consumer<Throwable> fatal) {
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
         receiver = new SnapshotReceiver(
                 databases, trees, state.checks(), consensus.loop(), dependencies.executors(), fatal);
-        peers.connect(consensus.loop(), sender, receiver);
+        peers.connect(consensus.loop(), sender, receiver, takesMessages);
     }
 
     /** Opens the peer transport, if one is installed. */

@@ -236,7 +236,7 @@ public final class OpenedMember {
     }
 
     /** As {@link #keyValues}, but only while the member serves clients. */
-    public KeyValueRequests gated() {
+    public Dispatcher gated() {
         return gated;
     }
 

@@ -19,6 +19,8 @@ import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.server.OpenedMember;
 import dev.quoin.server.bootstrap.InitialCluster;
 import java.io.IOException;
@@ -311,8 +313,73 @@ class MemberListScenariosTest {
         restore(copy(0), later, members);
         runFor(20_000, () -> first() != null);
 
+        copies.machines().forEach(Machine::decommissionKeepingDisk);
+        restore(copy(0), later, members);
+        copies.pass(5_000);
+        copies.machines().forEach(machine -> machine.commission(Copies.flags(copies.machines()), 0));
+        runFor(20_000, () -> first() != null && first().applied() > 3);
+
         restore(copy(0), earlier, members);
         assertAllHaveTheData();
+    }
+
+    @Test
+    void membersThatReturnTogetherAfterAForceKeepItsWrites() throws IOException {
+        start(3, Map.of());
+        world.invariants().suspend();
+        copies.pass(5_000);
+        copy(0).decommissionKeepingDisk();
+        copy(1).crash(Crash.KEEP_UNSYNCED, 100);
+        copies.pass(15_000);
+        copies.machines().forEach(Machine::decommissionKeepingDisk);
+        copy(0).touch(FORCE);
+        copy(0).commission(Copies.flags(copies.machines()), 0);
+        copies.pass(30_000);
+        put("forced").join();
+
+        copies.start(() -> 0);
+        assertAllHaveTheData();
+        assertThat(copy(2).member().holds("forced")).isTrue();
+    }
+
+    @Test
+    void copiesThatWereRestoredUnderTheirOwnNamesBecomeOneCluster() throws Exception {
+        start(3, Map.of());
+        world.invariants().suspend();
+        DiskImage snapshot = copy(0).copyDisk();
+        for (Machine machine : copies.machines()) {
+            restore(machine, snapshot, machine.name() + "=" + machine.peerUrl());
+        }
+        runFor(30_000, () -> false);
+
+        copies = new Copies(world);
+        assertAllHaveTheData();
+    }
+
+    @Test
+    void aMemberThatIsApartGivesItsStatusWithoutALeader() throws Exception {
+        start(3, Map.of());
+        world.invariants().suspend();
+        restore(copy(0), copy(0).copyDisk(), "m1=http://m1:2380,x=http://x:2380,y=http://y:2380");
+        runFor(10_000, () -> OperatedCopies.serves(copy(0)));
+
+        Answer<StatusResponse> status = new Answer<>();
+        first().gated().status(Caller.ANONYMOUS, StatusRequest.getDefaultInstance(), status);
+        assertThat(status).isCompleted();
+    }
+
+    @Test
+    void theWarningSaysHowToShrinkBelowAQuorum() {
+        start(3, Map.of());
+        for (int i = 0; i < 3; i++) {
+            copy(i).crash(Crash.KEEP_UNSYNCED);
+            copy(i).commission(Copies.flags(copies.machines().subList(0, i + 1)), 0);
+            copies.awaitAllVoting();
+        }
+        assertThat(first().membershipWarning()).contains("Stop only one of them at a time");
+        copy(2).decommission();
+        copies.await("the removal", () -> first().members().size() == 2);
+        assertThat(first().membershipWarning()).contains("etcdctl member remove");
     }
 
     @Test

@@ -48,7 +48,7 @@ public interface Member {
 
     /**
      * Returns whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
-     * Before that its state may be older than what it has acknowledged, so it refuses every request. A member that is apart from its cluster has caught up too, but serves only its status, a snapshot and a login.
+     * Before that its state may be older than what it has acknowledged, so it refuses every request. A member that is apart from its cluster returns true too, but serves only its status, a snapshot and a login.
      */
     default boolean serving() {
         return true;

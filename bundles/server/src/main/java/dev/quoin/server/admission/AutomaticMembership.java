@@ -69,8 +69,8 @@ public final class AutomaticMembership {
         history = new OwnHistory(member, pipeline, own, departures, listener);
         reach = new ReachCheck(member, own);
         unlisted = new UnlistedVoters(member, pipeline.connections(), own, admissions);
-        startCheck = new StartCheck(member, own, files, booted);
-        ownMembership = new OwnMembership(member, pipeline, own, departures, history, reach);
+        startCheck = new StartCheck(member, own, files, history, booted);
+        ownMembership = new OwnMembership(member, pipeline, own, departures, history, reach, startCheck);
         timer = pipeline.timer();
     }
 
@@ -95,6 +95,11 @@ public final class AutomaticMembership {
     /** Throws if this member's ID is in use elsewhere. Call it before the transport opens. */
     public void checkStart() throws IOException, BootException {
         startCheck.run();
+    }
+
+    /** Returns whether Raft may get the other members' messages. Any thread. */
+    public boolean takesMessages() {
+        return startCheck.takesMessages();
     }
 
     public void start(BooleanSupplier caughtUp) {

@@ -82,6 +82,10 @@ final class Departures {
         }
     }
 
+    void reopen() {
+        listener.reopen();
+    }
+
     /** Acts on the file by which an operator asks a member of {@code --members} to continue alone. */
     void lookForForceRequest() {
         Path request = member.options().directory().forceRequest();

@@ -29,6 +29,8 @@ final class OwnHistory {
     private volatile Standing standing = Standing.TOGETHER;
     private volatile boolean decided;
     private boolean serving;
+    private boolean hasServed;
+    private boolean asksFirst;
 
     /** Whether a leader that this member's log does not name has sent it a message since the last review. */
     private volatile boolean heardOtherLeader;
@@ -55,13 +57,18 @@ final class OwnHistory {
         return decided;
     }
 
-    boolean isMinorityOfList() {
+    private boolean isMinorityOfList() {
         return member.options().isListed()
                 && 2 * member.membership().voters().size() <= own.listedUrls().size();
     }
 
+    /** Another history was seen before the start, so the member is judged before it serves. */
+    synchronized void askFirst() {
+        asksFirst = true;
+    }
+
     synchronized void caughtUp() {
-        decided |= !isMinorityOfList();
+        decided |= !asksFirst && !isMinorityOfList();
         enforce();
     }
 
@@ -113,7 +120,7 @@ final class OwnHistory {
         List<PeerState> answering =
                 apart.values().stream().filter(other -> !silent.contains(other)).toList();
         PeerState self = own.get(member.id());
-        Standing judged = Standing.of(self, answering, hasMajority);
+        Standing judged = Standing.of(self, answering, hasMajority, hasServed);
         boolean otherLeader = heardOtherLeader;
         heardOtherLeader = false;
         if (!judged.serves() || hasMajority) {
@@ -135,7 +142,8 @@ final class OwnHistory {
     private void enforce() {
         boolean serves = decided && standing.serves();
         own.admit(decided && (standing.serves() || hasChosenItself()));
-        pipeline.guard().suspend(own.isCaughtUp() && !serves);
+        pipeline.guard().suspend(!standing.serves() || (own.isCaughtUp() && !decided));
+        hasServed |= serves;
         if (serves != serving) {
             serving = serves;
             listener.serves(serves);

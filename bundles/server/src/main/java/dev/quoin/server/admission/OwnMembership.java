@@ -29,6 +29,7 @@ final class OwnMembership {
     private final OwnState own;
     private final Departures departures;
     private final OwnHistory history;
+    private final StartCheck startCheck;
     private final OwnAddress address;
     private final SelfPromotion promotion;
     private final WaitLog log;
@@ -45,7 +46,9 @@ final class OwnMembership {
             OwnState own,
             Departures departures,
             OwnHistory history,
-            ReachCheck reach) {
+            ReachCheck reach,
+            StartCheck startCheck) {
+        this.startCheck = startCheck;
         this.history = history;
         this.member = member;
         this.own = own;
@@ -124,7 +127,15 @@ final class OwnMembership {
                 && !lacksListedPeer()) {
             diagnosis = "";
         } else if (round.isDone()) {
-            round = own.askListed().thenCompose(this::reconnect);
+            boolean connected = member.membership().members().stream()
+                    .anyMatch(other -> member.transport().activeSince(other.id()) != 0);
+            round = own.askListed().thenCompose(listed -> {
+                if (startCheck.failsNow(listed, connected)) {
+                    departures.reopen();
+                    return CompletableFuture.allOf();
+                }
+                return reconnect(listed);
+            });
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quoin.server.admission;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.WriteCounters;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What a member with {@code --members} does beside listed members that have another history.
@@ -32,8 +33,9 @@ record Standing(Kind kind, String reason) {
      * Judges a member by the listed members that are {@linkplain PeerState#isApartFrom apart} from it.
      *
      * @param hasMajority whether a majority of the list is known to have this member's history
+     * @param hasServed whether the member has served clients since its start
      */
-    static Standing of(PeerState own, List<PeerState> others, boolean hasMajority) {
+    static Standing of(PeerState own, List<PeerState> others, boolean hasMajority, boolean hasServed) {
         for (PeerState other : others) {
             if (own.isSameMemberAs(other)) {
                 // Of two equal logs, that of the greater name yields.
@@ -46,7 +48,7 @@ record Standing(Kind kind, String reason) {
             }
         }
         for (PeerState other : others) {
-            if (givesWay(own, other)) {
+            if (givesWay(own, other, hasServed)) {
                 return new Standing(
                         Kind.GIVES_WAY, "the cluster of " + other.self().name() + " has all of this member's writes");
             }
@@ -72,21 +74,19 @@ record Standing(Kind kind, String reason) {
         return kind == Kind.SERVES;
     }
 
-    private static boolean givesWay(PeerState own, PeerState other) {
-        if (own.clusterId() != other.clusterId() || other.leader() == 0 || !other.isCaughtUp()) {
+    private static boolean givesWay(PeerState own, PeerState other, boolean hasServed) {
+        String name = own.self().name();
+        // One overlooked entry in a copied list must not empty another environment.
+        boolean isListedThere = Objects.equals(
+                other.details().listed().get(name), own.details().listed().get(name));
+        if (!isListedThere || other.leader() == 0 || !other.isCaughtUp()) {
             return false;
         }
         WriteCounters writes = own.details().writes();
         Fork mine = own.forkFrom(other).orElse(null);
         Fork theirs = other.forkFrom(own).orElse(null);
         if (mine == null) {
-            // A quorum that has gone on has a leader, or a longer log than the forced member had.
-            return theirs != null
-                    && theirs.leftBehind().contains(own.self().id())
-                    && other.admits()
-                    && own.leader() == 0
-                    && !own.details().logIsAfter(theirs.logTerm(), theirs.logIndex())
-                    && theirs.writes().isAtLeast(writes);
+            return theirs != null && followsForce(own, other, theirs, hasServed);
         } else if (!writes.equals(mine.writes()) || !own.details().appliedAll()) {
             return false;
         } else if (theirs == null) {
@@ -94,6 +94,21 @@ record Standing(Kind kind, String reason) {
                     && other.details().writes().revision() >= writes.revision();
         }
         return mine.isSiblingOf(theirs) && theirs.writes().isAtLeast(writes) && precedes(other, theirs, own, mine);
+    }
+
+    /**
+     * A quorum that serves has gone on, even without a write: its clients renew leases that have expired on the forced member. A forced
+     * member that has taken writes never gives way, and one that has not stops admitting others before it does.
+     */
+    private static boolean followsForce(PeerState own, PeerState forced, Fork force, boolean hasServed) {
+        PeerState.Details details = own.details();
+        boolean hasNothingNewer = force.writes().isAtLeast(details.writes())
+                && (details.appliedAll() || !details.logIsAfter(force.logTerm(), force.logIndex()));
+        if (!force.leftBehind().contains(own.self().id()) || !hasNothingNewer) {
+            return false;
+        }
+        boolean tookWrites = !force.writes().isAtLeast(forced.details().writes());
+        return own.leader() == 0 ? tookWrites || forced.admits() : tookWrites && !hasServed;
     }
 
     /** Orders two histories that began from the same data, of which {@code own} has taken no write. */

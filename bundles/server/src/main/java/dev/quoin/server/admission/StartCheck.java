@@ -21,16 +21,21 @@ final class StartCheck {
     private final MembershipFiles files;
     private final List<String> recordedUrls;
     private final Set<Long> logged;
-    private final boolean restored;
+    private final OwnHistory history;
 
-    StartCheck(MemberContext member, OwnState own, MembershipFiles files, Booted booted) throws IOException {
+    /** Whether the member was restored as one of several, and has not compared its history with that of another one yet. */
+    private volatile boolean unchecked;
+
+    StartCheck(MemberContext member, OwnState own, MembershipFiles files, OwnHistory history, Booted booted)
+            throws IOException {
         this.member = member;
         this.own = own;
         this.files = files;
         Rafts rafts = member.dependencies().rafts();
         recordedUrls = own.joinsByItself() ? booted.recordedUrls(rafts) : List.of();
         logged = own.joinsByItself() ? booted.memberIds(rafts) : Set.of();
-        restored = booted.isJustRestored();
+        this.history = history;
+        unchecked = member.options().isListed() && booted.isJustRestored() && logged.size() > 1;
     }
 
     /** Blocks until the listed members have answered, or have had the time for that. */
@@ -44,10 +49,43 @@ final class StartCheck {
         for (PeerState other : own.survey().states(urls, member.id()).join()) {
             if (other.runs(member.clusterId(), member.id()) && isCopyOf(other)) {
                 refuseCopy(self, other);
-            } else if (restored && logged.size() > 1 && other.hasData() && other.clusterId() == member.clusterId()) {
+            } else if (unchecked && other.hasData() && other.clusterId() == member.clusterId()) {
                 refuseSecondRestore(self, other);
             }
+            if (member.options().isListed() && self.contradicts(other)) {
+                history.askFirst();
+            }
         }
+    }
+
+    /** A restored member that has started before the others takes none of their messages until it has asked them. Any thread. */
+    boolean takesMessages() {
+        return !unchecked;
+    }
+
+    /**
+     * Takes the listed members' states, and returns whether the member has to start again, so that {@link #run} refuses it.
+     *
+     * @param wasConnected whether another member was connected when they were asked
+     */
+    boolean failsNow(List<PeerState> listed, boolean wasConnected) {
+        if (!unchecked) {
+            return false;
+        }
+        PeerState self = own.get(member.id());
+        boolean fails = listed.stream()
+                .anyMatch(other -> other.clusterId() == member.clusterId()
+                        && other.hasData()
+                        && (hasRunIn(other) || self.contradicts(other)));
+        unchecked = fails || !wasConnected;
+        return fails;
+    }
+
+    private boolean hasRunIn(PeerState other) {
+        return other.removal() != Removal.NONE
+                || other.member(member.id())
+                        .filter(each -> !each.clientUrls().isEmpty())
+                        .isPresent();
     }
 
     /** Copies that were restored alike have one ID too, but each has a cluster of its own. {@link Standing} compares those. */
@@ -71,10 +109,7 @@ final class StartCheck {
 
     /** A restore with the same flags gives the same IDs, and Raft would append the cluster's log to the restored data. */
     private void refuseSecondRestore(PeerState self, PeerState other) throws IOException, BootException {
-        boolean hasRun = other.removal() != Removal.NONE
-                || other.member(member.id())
-                        .filter(each -> !each.clientUrls().isEmpty())
-                        .isPresent();
+        boolean hasRun = hasRunIn(other);
         if (hasRun && self.forkFrom(other).isEmpty()) {
             setAside("the cluster of " + other.self().name() + " began with the snapshot that was restored here");
         } else if (hasRun || self.contradicts(other)) {

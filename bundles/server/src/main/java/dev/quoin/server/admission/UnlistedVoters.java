@@ -42,7 +42,18 @@ final class UnlistedVoters {
                 : "the quorum still counts "
                         + unlisted.stream().map(ClusterMember::describe).collect(Collectors.joining(" and "))
                         + ", which --members does not list; such a voter is removed when no running voter lists it, and it has been silent for "
-                        + AdmissionPlanner.LOST_AFTER.toSeconds() + " s";
+                        + AdmissionPlanner.LOST_AFTER.toSeconds() + " s" + quorumAdvice(unlisted.size());
+    }
+
+    /** A removal needs a quorum of the voters before it. */
+    private String quorumAdvice(int unlisted) {
+        int voters = member.membership().voters().size();
+        if (voters == 2) {
+            return ". Stopping one of two voters would end the quorum, so run 'etcdctl member remove' for it instead";
+        }
+        return 2 * unlisted < voters
+                ? ""
+                : ". Stop only one of them at a time, because the listed voters are no quorum yet";
     }
 
     /** Called periodically, on the timer's thread. */

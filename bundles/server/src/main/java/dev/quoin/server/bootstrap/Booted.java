@@ -93,9 +93,9 @@ public record Booted(
         return !initialPeers.isEmpty();
     }
 
-    /** Whether the directory was restored from a snapshot, and has seen no election since. */
+    /** Whether the directory was restored from a snapshot, and has had no leader since. */
     public boolean isJustRestored() {
-        return snapshot.index() > 0 && hardState.term() <= 1 && entries.isEmpty();
+        return snapshot.term() == 1 && entries.isEmpty();
     }
 
     /** Returns the IDs of the members at the end of the log. */

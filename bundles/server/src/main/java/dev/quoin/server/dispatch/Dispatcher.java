@@ -295,7 +295,7 @@ public final class Dispatcher
 
     @Override
     public void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
-        toAuth(source.caughtUp(), reply, (auth, isolated) -> auth.authenticate(request, isolated));
+        toAuth(source.answering(), reply, (auth, isolated) -> auth.authenticate(request, isolated));
     }
 
     @Override
@@ -314,7 +314,7 @@ public final class Dispatcher
 
     /** The admin socket and the shell can inspect and back up a member that finds no quorum, and clients one that is apart. */
     private @Nullable MemberRequests diagnosed(Caller caller) {
-        return caller.isLocal() ? source.started() : source.caughtUp();
+        return caller.isLocal() ? source.started() : source.answering();
     }
 
     private <T> Reply<T> isolated(Reply<T> reply) {

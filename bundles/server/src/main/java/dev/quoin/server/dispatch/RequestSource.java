@@ -8,8 +8,8 @@ public interface RequestSource {
     @Nullable
     MemberRequests serving();
 
-    /** The services if the member is ready, or would be if it were not apart from its cluster, else null. */
-    default @Nullable MemberRequests caughtUp() {
+    /** The services if the member is ready or apart from its cluster, else null. */
+    default @Nullable MemberRequests answering() {
         return serving();
     }
 

@@ -57,7 +57,7 @@ public final class Scope implements AutoCloseable {
 
     MemberException notServing() {
         String step = source.waitingFor();
-        if (step.isEmpty() && source.serving() == null && source.caughtUp() != null) {
+        if (step.isEmpty() && source.serving() == null && source.answering() != null) {
             return new MemberException(EtcdError.STOPPED, "the member is apart from its cluster; see its page /readyz");
         }
         return step.isEmpty()

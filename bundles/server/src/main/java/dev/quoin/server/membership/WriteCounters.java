@@ -1,10 +1,9 @@
 package dev.quoin.server.membership;
 
 /**
- * How far clients have changed a member's data. Elections and membership changes advance none of these counters. They compare two
- * copies only if one continues the other.
+ * How far clients have changed a member's data. The counters compare two copies only if one continues the other.
  *
- * @param v2Index the index of the v2 tree if that has keys, users or roles, and otherwise 0
+ * @param v2Index the index of the v2 tree if that has keys, users or roles, and otherwise 0. Membership changes advance it too, which errs on the side of keeping data
  */
 public record WriteCounters(long revision, long authRevision, long v2Index) {
 

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     private final AppendTraffic traffic;
     private final UnknownSenders unknown;
     private final DeferredTransport transport = new DeferredTransport();
+    private BooleanSupplier takesMessages = () -> false;
     private @Nullable RaftLoop loop;
     private @Nullable SnapshotSender sender;
     private @Nullable SnapshotReceiver receiver;
@@ -57,8 +59,10 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
         this.traffic = traffic;
     }
 
-    /** Sets the handlers of messages and snapshots. Called once, before {@link #open}. */
-    public void connect(RaftLoop raftLoop, SnapshotSender snapshotSender, SnapshotReceiver snapshotReceiver) {
+    /** Sets the handlers of messages and snapshots, which get none while {@code open} is false. Called once, before {@link #open}. */
+    public void connect(
+            RaftLoop raftLoop, SnapshotSender snapshotSender, SnapshotReceiver snapshotReceiver, BooleanSupplier open) {
+        takesMessages = open;
         loop = raftLoop;
         sender = snapshotSender;
         receiver = snapshotReceiver;
@@ -145,7 +149,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 
     /** A URL can pass to another member while the sender still has it for the former one. */
     private boolean isForThisMember(Message message) {
-        return message.to() == self && unknown.admits(message);
+        return message.to() == self && takesMessages.getAsBoolean() && unknown.admits(message);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WriteCounters;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -56,7 +57,7 @@ class StandingTest {
     }
 
     private static Kind kind(PeerState own, PeerState other) {
-        return Standing.of(own, List.of(other), false).kind();
+        return Standing.of(own, List.of(other), false, true).kind();
     }
 
     @Test
@@ -95,6 +96,33 @@ class StandingTest {
         assertThat(kind(state(2, 3, 20, true, AT_FORK), forced)).isEqualTo(Kind.APART);
         assertThat(kind(state(2, 0, 21, false, AT_FORK), forced)).isEqualTo(Kind.APART);
         assertThat(kind(state(2, 0, 20, true, new WriteCounters(11, 1, 0)), forced))
+                .isEqualTo(Kind.APART);
+    }
+
+    @Test
+    void entriesWithoutWritesAreNothingNewer() {
+        PeerState forced = alone(1, AT_FORK, force(1, 2, 3));
+        assertThat(kind(state(2, 0, 22, true, AT_FORK), forced)).isEqualTo(Kind.GIVES_WAY);
+    }
+
+    @Test
+    void anIdleQuorumGivesWayToNewerWritesOnlyBeforeItServes() {
+        PeerState forced = alone(1, new WriteCounters(11, 1, 0), force(1, 2, 3));
+        PeerState idle = state(2, 3, 22, true, AT_FORK);
+        assertThat(Standing.of(idle, List.of(forced), true, false).kind()).isEqualTo(Kind.GIVES_WAY);
+        assertThat(Standing.of(idle, List.of(forced), true, true).kind()).isEqualTo(Kind.SERVES);
+    }
+
+    @Test
+    void aMemberDoesNotGiveWayToAClusterThatDoesNotListIt() {
+        PeerState own = alone(2, AT_FORK, restore(2, 5));
+        PeerState other = alone(1, new WriteCounters(11, 1, 0), restore(1, 5));
+        String elsewhere = other.json().replace("\"m2\":\"\"", "\"m2\":\"http://production:2380\"");
+        assertThat(kind(own, other)).isEqualTo(Kind.GIVES_WAY);
+        assertThat(kind(
+                        own,
+                        PeerState.parse(elsewhere.getBytes(StandardCharsets.UTF_8))
+                                .orElseThrow()))
                 .isEqualTo(Kind.APART);
     }
 
