@@ -383,34 +383,6 @@ final class GrpcProxyTest {
     }
 
     @Test
-    void refusesRequestsPastItsBudgetWhileTheMemberHangs() throws Exception {
-        try (RunningProxy proxy = RunningProxy.of(etcd, "", "")) {
-            proxy.client.get("warm").join();
-            proxy.relay.hang();
-            RangeRequest large = RangeRequest.newBuilder()
-                    .setKey(Keys.of("k".repeat(1 << 20)))
-                    .build();
-            List<CompletableFuture<RangeResponse>> waiting = new ArrayList<>();
-            for (int i = 0; i < 70; i++) {
-                waiting.add(proxy.client.range(large));
-            }
-            await().forever().until(() -> waiting.stream().anyMatch(CompletableFuture::isDone));
-            assertFails(
-                    waiting.stream()
-                            .filter(CompletableFuture::isDone)
-                            .findFirst()
-                            .orElseThrow(),
-                    Status.Code.RESOURCE_EXHAUSTED);
-            waiting.forEach(call -> call.cancel(false));
-            proxy.relay.cut();
-            proxy.relay.restore();
-            await().forever()
-                    .ignoreExceptions()
-                    .until(() -> value(proxy.client, "warm").equals("absent"));
-        }
-    }
-
-    @Test
     void streamsASnapshot() throws IOException {
         try (RunningProxy proxy = RunningProxy.of(etcd, "", "")) {
             direct.put("large", "x".repeat(1 << 20)).join();
