@@ -337,7 +337,10 @@ class MemberListScenariosTest {
         copies.pass(30_000);
         put("forced").join();
 
-        copies.start(() -> 0);
+        // They elect a leader before their first round of questions.
+        Map<String, Object> flags = new HashMap<>(Copies.flags(copies.machines()));
+        flags.putAll(Map.of("election$_$timeout", 200L, "heartbeat$_$interval", 20L));
+        copies.machines().forEach(machine -> machine.commission(flags, 0));
         assertAllHaveTheData();
         assertThat(copy(2).member().holds("forced")).isTrue();
     }
