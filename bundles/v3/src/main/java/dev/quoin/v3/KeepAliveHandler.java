@@ -42,17 +42,21 @@ final class KeepAliveHandler implements ServerCallHandler<LeaseKeepAliveRequest,
         Shared shared = loops.current();
         Stream stream = new Stream(call, shared, CallHeaders.caller(call, headers));
         boolean requiresLeader = CallHeaders.requiresLeader(headers);
+        shared.leader().admit(stream, requiresLeader, () -> open(stream, requiresLeader));
+        return stream;
+    }
+
+    private void open(Stream stream, boolean requiresLeader) {
         try {
             slot.require(requiresLeader);
         } catch (MemberException e) {
             stream.close(Statuses.of(e));
-            return stream;
+            return;
         }
         if (requiresLeader) {
-            shared.leader().add(stream);
+            stream.shared.leader().add(stream);
         }
         stream.start();
-        return stream;
     }
 
     private final class Stream extends KeepAliveStream implements LeaderMonitor.Dependent {

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the streams of one event loop that require a leader, after three election timeouts without one. A new call is refused
- * at once, but open streams get this grace period, as in etcd, because reopening them is expensive.
+ * Ends the streams of one event loop that require a leader, after three election timeouts without one. Open streams get this
+ * grace period, as in etcd, because reopening them is expensive. New streams get the shorter {@link ElectionWait}.
  *
  * <p>It is confined to its event loop. All streams share one timer, which runs only while there is such a stream.
  */
@@ -25,6 +25,7 @@ public final class LeaderMonitor {
     private final MemberSlot slot;
     private final EventLoop loop;
     private final LongSupplier electionMillis;
+    private final ElectionWait election;
     private final Set<Dependent> streams = new LinkedHashSet<>();
     private EventLoop.@Nullable Timer timer;
     private int absences;
@@ -33,6 +34,16 @@ public final class LeaderMonitor {
         this.slot = slot;
         this.loop = loop;
         this.electionMillis = electionMillis;
+        election = new ElectionWait(slot, loop, electionMillis);
+    }
+
+    /** Begins a new stream: at once, unless it requires a leader and one may be about to be elected. */
+    public void admit(Dependent stream, boolean requiresLeader, Runnable begin) {
+        if (requiresLeader) {
+            election.add(stream, begin);
+        } else {
+            begin.run();
+        }
     }
 
     /** Tells a stream when the leader has been gone for three election time-outs. */
@@ -46,6 +57,7 @@ public final class LeaderMonitor {
 
     /** Forgets a stream that has ended. */
     public void remove(Dependent stream) {
+        election.remove(stream);
         streams.remove(stream);
         if (streams.isEmpty() && timer != null) {
             timer.cancel();

@@ -72,6 +72,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     }
 
     void start(MemberSlot slot, boolean requiresLeader) {
+        shared.leader.admit(this, requiresLeader, () -> open(slot, requiresLeader));
+    }
+
+    private void open(MemberSlot slot, boolean requiresLeader) {
         try {
             Member present = slot.require(requiresLeader);
             stream = present.watches().open(this, () -> shared.loop.later(() -> end(whyStopped(present))));
