@@ -120,6 +120,14 @@ tests:
   promql_expr_test:
   - {expr: *firing, eval_time: 59m, exp_samples: []}
   - {expr: *firing, eval_time: 2h, exp_samples: [{labels: '{alertname="QuoinLogNotArchived"}', value: 1}]}
+- name: an archiver that was removed on purpose is forgotten after a day
+  interval: 5m
+  input_series:
+  - {series: 'quoin_archive_last_read_timestamp_seconds{etcd_cluster="c",pod="a"}', values: '1+0x300'}
+  - {series: 'etcd_operator_leader{namespace="good"}', values: '1+0x300'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 23h, exp_samples: [{labels: '{alertname="QuoinLogNotArchived"}', value: 1}]}
+  - {expr: *firing, eval_time: 25h, exp_samples: []}
 - name: the operator is replaced, and then vanishes while another installation runs
   interval: 5m
   input_series:

@@ -155,9 +155,9 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: 'An archiver of the job {{ $labels.job }} does not answer or is gone. Start it before the members drop their log.'
-  # This needs no metrics of the archiver, and lasts until the members that it has read from restart.
+  # This needs no metrics of the archiver, and ends after a day, like the alerts for other things that are gone.
   - alert: QuoinLogNotArchived
-    expr: time() - max by (namespace, etcd_cluster) (quoin_archive_last_read_timestamp_seconds{etcd_cluster!=""} > 0) > 600
+    expr: time() - max by (namespace, etcd_cluster) (quoin_archive_last_read_timestamp_seconds{etcd_cluster!=""} > 0) > 600 < 86400
     for: 5m
     labels: {severity: warning}
     annotations:
