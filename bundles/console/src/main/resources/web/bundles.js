@@ -83,7 +83,7 @@ export function bundlesPage(main, signal) {
     return [
       card(
         "Storage backend",
-        !writable && muted("Read-only while authentication is off. Use bin/quoin on the member's machine."),
+        !writable && muted("Read-only while authentication is off. Use the quoin commands on the member's machine."),
         table(["Name", "Stored in", "State"], backendRows, "No backend is installed."),
       ),
       card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.")),

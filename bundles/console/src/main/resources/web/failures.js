@@ -3,7 +3,7 @@
 const READS = /\/(range|watch|timetolive|leases|status|snapshot|get|list|authenticate|kubernetes)$/;
 const STOPPED = /this path is temporarily unavailable: (?:dev\.quoin\.)?([\w.]+) is not running/;
 
-export const startCommand = (bundle) => `bin/quoin bundle start ${bundle}`;
+export const startCommand = (bundle) => `quoin bundle start ${bundle}`;
 
 export function noAnswer(url, { method = "GET", reads = method === "GET" || READS.test(url) } = {}) {
   const uncertain = reads ? "" : " The change may have been applied.";

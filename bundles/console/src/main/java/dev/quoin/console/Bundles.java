@@ -46,7 +46,8 @@ final class Bundles {
     static Response switchBackend(@Nullable Operations operations, String user, String backend) {
         if (user.isEmpty()) {
             return Response.error(
-                    403, "bundles are read-only while authentication is off; use bin/quoin backend switch");
+                    403,
+                    "bundles are read-only while authentication is off; use quoin backend switch, or quoin:backend in a container's shell");
         }
         try {
             return operations == null

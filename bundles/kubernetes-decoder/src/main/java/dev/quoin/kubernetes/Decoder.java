@@ -13,7 +13,7 @@ import java.util.function.LongPredicate;
 public final class Decoder {
     /** The message for an object whose memory was refused. */
     public static final String TOO_LARGE =
-            "the object needs too much memory when decoded; read it as bytes, or raise QUOIN_HEAP";
+            "the object needs too much memory when decoded; read it as bytes, or give the JVM a larger heap";
 
     private static final ByteString PROTOBUF = ByteString.copyFromUtf8("k8s\0");
     private static final ByteString ENCRYPTED = ByteString.copyFromUtf8("k8s:enc:");

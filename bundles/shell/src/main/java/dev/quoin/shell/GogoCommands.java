@@ -27,7 +27,7 @@ public final class GogoCommands {
             "members",
             "snapshot");
 
-    private static final String SEE_HELP = "as for bin/quoin; see --help";
+    private static final String SEE_HELP = "see --help";
     private static final List<String> HELP = List.of("--help", "-h");
 
     private final AdminGrpc.AsyncService admin;

@@ -52,7 +52,7 @@ final class LocalCommand extends QuoinCommand {
         int status = line.execute(words);
         System.out.print(help);
         String message = errors.toString().strip();
-        // A member that does not serve is an answer of status, not its failure.
+        // A member that does not serve is an answer of status, and its failure only with --check.
         if (status != 0 && !(words[0].equals("status") && message.isEmpty())) {
             throw new OperationException(message.isEmpty() ? "the operation did not complete" : message, "");
         }

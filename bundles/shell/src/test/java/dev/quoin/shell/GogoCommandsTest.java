@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.rpc.admin.BundleRequest;
+import dev.quoin.rpc.admin.ListBundlesRequest;
+import dev.quoin.rpc.admin.ListBundlesResponse;
 import dev.quoin.rpc.admin.OperationEvent;
+import dev.quoin.rpc.admin.StatusRequest;
+import dev.quoin.rpc.admin.StatusResponse;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -19,6 +23,20 @@ final class GogoCommandsTest {
             call.onError(Status.FAILED_PRECONDITION
                     .withDescription("no bundle " + request.getName())
                     .asException());
+        }
+
+        @Override
+        public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
+            call.onNext(StatusResponse.newBuilder()
+                    .setReason("waiting for a leader")
+                    .build());
+            call.onCompleted();
+        }
+
+        @Override
+        public void listBundles(ListBundlesRequest request, StreamObserver<ListBundlesResponse> call) {
+            call.onNext(ListBundlesResponse.getDefaultInstance());
+            call.onCompleted();
         }
 
         @Override
@@ -50,6 +68,12 @@ final class GogoCommandsTest {
                 .hasMessageContaining("Usage: quoin bundle stop");
         assertThatThrownBy(() -> commands.status(new String[] {"now"})).hasMessageContaining("'now'");
         assertThatThrownBy(() -> commands.snapshot(new String[0])).hasMessageContaining("quoin:snapshot FILE");
+    }
+
+    @Test
+    void statusFailsAScriptOnlyOnRequest() throws Exception {
+        commands.status(new String[0]);
+        assertThatThrownBy(() -> commands.status(new String[] {"--check"})).hasMessage("the member is not serving");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.backend.buffer.WriterWork;
+import dev.quoin.gocompat.text.Advice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -118,7 +119,7 @@ public final class FreeSpaceCheck {
         if (needed + taken > heap) {
             throw refused("the store needs about " + mib(needed) + " of heap"
                     + (taken == 0 ? "" : " in addition to the " + mib(taken) + " of the current copy")
-                    + ", but only " + mib(heap) + " is available; raise QUOIN_HEAP (-Xmx)");
+                    + ", but only " + mib(heap) + " is available; " + Advice.RAISE_HEAP);
         }
     }
 

@@ -110,7 +110,8 @@ public final class AdminSocket implements AutoCloseable {
         if (!warned) {
             LOG.atWarn()
                     .addKeyValue("error", reason)
-                    .log("cannot open the admin socket " + file.path() + "; bin/quoin cannot reach this member");
+                    .log("cannot open the admin socket " + file.path()
+                            + "; the command-line tool quoin cannot reach this member");
         }
         warned = true;
     }

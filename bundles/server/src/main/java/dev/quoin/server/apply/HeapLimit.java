@@ -6,6 +6,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.gocompat.text.Advice;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import java.util.List;
@@ -191,7 +192,7 @@ public final class HeapLimit {
                     .addKeyValue("limit-bytes", limitBytes)
                     .addKeyValue("heap-bytes", heapBytes)
                     .log("the replicated state has reached its memory limit; delete keys and compact, delete v2 keys,"
-                            + " users or roles, or restart with more memory (QUOIN_HEAP)");
+                            + " users or roles, or " + Advice.RAISE_HEAP + " and restart");
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 @Command(
@@ -27,6 +28,11 @@ final class StatusCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private QuoinCommand quoin;
+
+    @Option(
+            names = "--check",
+            description = "Also report that as an error, which fails a script in a container's shell.")
+    private boolean check;
 
     private record Report(
             StatusResponse status,
@@ -44,7 +50,11 @@ final class StatusCommand implements Callable<Integer> {
                 filters(stub),
                 clusterProblems(stub)));
         quoin.target.print(quoin.target.isJson() ? json(report) : table(report));
-        return report.status().getReady() && report.failures().isEmpty() ? 0 : 1;
+        boolean well = report.status().getReady() && report.failures().isEmpty();
+        if (check && !well) {
+            quoin.errors().println(report.status().getReady() ? "a component failed" : "the member is not serving");
+        }
+        return well ? 0 : 1;
     }
 
     private static List<String> failures(AdminGrpc.AdminBlockingStub stub) {

@@ -9,6 +9,7 @@ import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.gocompat.text.Advice;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.http.HttpError;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public final class TreeStore implements KeyStore {
     static final int DEPTH_MAX = 1000;
 
     private static final String NO_SPACE_HELP =
-            "; delete keys, or raise QUOIN_HEAP on all members, then disarm the NOSPACE alarm if it is raised";
+            "; delete keys, or " + Advice.RAISE_HEAP + " on all members, then disarm the NOSPACE alarm if it is raised";
 
     private final V2Requests member;
     private final long quotaBytes;
