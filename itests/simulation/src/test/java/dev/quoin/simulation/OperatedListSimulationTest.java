@@ -15,20 +15,17 @@ import org.junit.jupiter.params.provider.EnumSource;
  * discarded unless a force or a restore gave it up, copies that reach each other serve one history, and the voters come to equal the list.
  */
 class OperatedListSimulationTest {
+    private static final List<Act> ACTS = List.of(Act.values());
 
     @ParameterizedTest
     @EnumSource
     void eachActEndsWithOneHistory(Act act) throws Exception {
-        run(act.ordinal(), random -> List.of(act));
+        run(ACTS.indexOf(act), random -> List.of(act));
     }
 
     @Seeded(count = 2)
     void actsFollowEachOther(long seed) throws Exception {
-        run(
-                seed,
-                random -> random.ints(4, 0, Act.values().length)
-                        .mapToObj(index -> Act.values()[index])
-                        .toList());
+        run(seed, random -> random.ints(4, 0, ACTS.size()).mapToObj(ACTS::get).toList());
     }
 
     private static void run(long seed, Function<Random, List<Act>> choice) throws Exception {
