@@ -15,12 +15,15 @@ import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.snapshot.BboltImages;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose backend is lost at every start, with a log that reaches back to its first entry. */
 @Timeout(60)
@@ -33,10 +36,14 @@ final class DamagedCheckpointTest {
 
     private final CrashableDisk disk = new CrashableDisk();
 
-    @Test
-    void aCheckpointWithAFlippedBitIsSetAside() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCheckpointWithAFlippedBitIsSetAside(boolean withoutStateFile) throws Exception {
         Path checkpoint = writeCheckpoint();
         FlippedBits.inValue(disk, checkpoint, FIRST);
+        if (withoutStateFile) {
+            disk.delete(SNAP.resolve("state"));
+        }
         assertThat(firstValue()).isEqualTo(FIRST);
         assertThat(disk.list(SNAP)).contains(checkpoint.getFileName() + ".broken");
     }
@@ -57,6 +64,7 @@ final class DamagedCheckpointTest {
         writeDatabaseWith(FIRST, BEFORE_FIRST_SNAPSHOT.getFileName().toString());
         try (DiskFile file = disk.open(BEFORE_FIRST_SNAPSHOT)) {
             file.write(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest()), file.size());
+            commitEmptyTransaction(file);
         }
         disk.delete(SNAP.resolve("state"));
         for (int start = 0; start < 2; start++) {
@@ -83,6 +91,18 @@ final class DamagedCheckpointTest {
         writeDatabaseWith(FIRST, "rebuild.db");
         assertThat(firstValue()).isEqualTo(FIRST);
         assertThat(firstValue()).as("after the backend is lost").isEqualTo(FIRST);
+    }
+
+    /** Does what bbolt does: it writes transaction 2 into the first meta page, with a new FNV-1a checksum. */
+    private static void commitEmptyTransaction(DiskFile file) throws Exception {
+        ByteBuffer meta = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
+        file.read(meta, 16);
+        meta.putLong(48, 2);
+        long checksum = 0xcbf29ce484222325L;
+        for (int i = 0; i < 56; i++) {
+            checksum = (checksum ^ (meta.get(i) & 0xff)) * 0x100000001b3L;
+        }
+        file.write(meta.putLong(56, checksum).rewind(), 16);
     }
 
     private Path writeCheckpoint() throws Exception {

@@ -36,6 +36,7 @@ public final class Checkpoints {
     private static final String UNFINISHED = ".tmp";
     private static final int INDEX_DIGITS = 16;
     private static final int DIGEST_BYTES = 32;
+    private static final int FIRST_TRANSACTION_OFFSET = 64;
 
     /** The length of a bbolt file without a digest is a multiple of this. */
     private static final int SECTOR_BYTES = 512;
@@ -82,13 +83,16 @@ public final class Checkpoints {
 
     /**
      * Migrates the checkpoints of earlier releases, which kept etcd's {@code db} as it was. That file may be a saved snapshot
-     * which etcd has changed since, without updating the SHA-256 at its end.
+     * which etcd has changed since, without updating the SHA-256 at its end. A file that etcd has never written to keeps
+     * its digest, because a mismatch there is damage.
      */
     public void removeOutdatedDigests() throws IOException {
         for (long index : indexes()) {
             Path path = directory.checkpoint(index);
             try {
-                images.verifyDigest(path);
+                if (isWrittenByEtcd(path)) {
+                    images.verifyDigest(path);
+                }
             } catch (DamagedImageException outdated) {
                 LOG.atWarn()
                         .addKeyValue("path", path)
@@ -98,6 +102,15 @@ public final class Checkpoints {
                     file.sync();
                 }
             }
+        }
+    }
+
+    /** Quoin's images have transaction 0 in their first meta page, which bbolt replaces with its first commit. */
+    private boolean isWrittenByEtcd(Path database) throws IOException {
+        try (DiskFile file = disk.openReadOnly(database)) {
+            ByteBuffer transaction = ByteBuffer.allocate(Long.BYTES);
+            file.read(transaction, FIRST_TRANSACTION_OFFSET);
+            return transaction.getLong(0) != 0;
         }
     }
 
