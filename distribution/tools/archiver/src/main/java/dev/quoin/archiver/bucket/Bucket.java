@@ -1,5 +1,8 @@
 package dev.quoin.archiver.bucket;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.ConflictException;
 import java.io.ByteArrayInputStream;
@@ -9,6 +12,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,9 @@ public final class Bucket implements ArchiveStore {
     public static final int PART_BYTES = 8 << 20;
 
     private static final int PAGES_MAX = 100_000;
+
+    /** Azure answers with 409 for a blob in its archive tier. */
+    private static final Set<Integer> DENIALS = Set.of(HTTP_FORBIDDEN, HTTP_CONFLICT);
 
     private final ObjectApi api;
     private final Duration retryDelay;
@@ -94,6 +101,11 @@ public final class Bucket implements ArchiveStore {
     @Override
     public InputStream get(String key) throws IOException {
         return getVersioned(key).content();
+    }
+
+    @Override
+    public boolean isDenial(IOException failure) {
+        return failure.getCause() instanceof Exception cause && DENIALS.contains(api.status(cause));
     }
 
     @Override

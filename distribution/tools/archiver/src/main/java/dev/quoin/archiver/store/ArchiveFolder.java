@@ -23,6 +23,11 @@ public record ArchiveFolder(ArchiveStore store, String path) implements ArchiveS
     }
 
     @Override
+    public boolean isDenial(IOException failure) {
+        return store.isDenial(failure);
+    }
+
+    @Override
     public void list(String prefix, Consumer<String> each) throws IOException {
         store.list(key(prefix), key -> each.accept(key.substring(path.length() + 1)));
     }

@@ -3,6 +3,7 @@ package dev.quoin.archiver.store;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,11 @@ public interface ArchiveStore extends AutoCloseable {
 
     /** Throws {@link java.io.FileNotFoundException} if there is no such file. */
     InputStream get(String name) throws IOException;
+
+    /** Returns whether a failure of {@link #get} is the store's final answer, and not an outage. */
+    default boolean isDenial(IOException failure) {
+        return failure instanceof AccessDeniedException;
+    }
 
     /** Passes on the names that start with the prefix. Those with a slash after the prefix may be left out. */
     void list(String prefix, Consumer<String> each) throws IOException;

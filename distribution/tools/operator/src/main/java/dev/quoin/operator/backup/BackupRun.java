@@ -129,9 +129,12 @@ final class BackupRun {
             InputStream stored;
             try {
                 stored = store.get(series.key());
-            } catch (IOException absent) {
+            } catch (IOException e) {
                 // Without the right to list, a bucket answers for a missing file as for a forbidden one.
-                return List.of();
+                if (e instanceof FileNotFoundException || store.isDenial(e)) {
+                    return List.of();
+                }
+                throw e;
             }
             try (InputStream content = transfer.counted(stored);
                     OutputStream out = Files.newOutputStream(file)) {

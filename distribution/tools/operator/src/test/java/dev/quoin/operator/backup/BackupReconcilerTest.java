@@ -220,6 +220,25 @@ final class BackupReconcilerTest {
         assertThat(directory.resolve("work")).isEmptyDirectory();
     }
 
+    @Test
+    void aSingleBackupReplacesNoFileThatItCannotReadJustNow() {
+        byte[] earlier = {1};
+        S3.objects.put("etcd/db", earlier);
+        S3.throttled = request -> request.method.equals("GET");
+        create("b", "{}");
+        reconcile("b");
+        assertThat(status("b").path("succeeded").asBoolean()).isFalse();
+        assertThat(S3.objects.get("etcd/db")).isEqualTo(earlier);
+    }
+
+    @Test
+    void aSingleBackupNeedsNoRightToList() {
+        S3.refused = request -> request.method.equals("GET") && S3.objects.isEmpty();
+        create("b", "{}");
+        reconcile("b");
+        assertThat(status("b").path("succeeded").asBoolean()).isTrue();
+    }
+
     private void backUpHourly(Server member, int times) {
         API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + member.endpoint() + "']}");
         for (int i = 0; i < times; i++) {
