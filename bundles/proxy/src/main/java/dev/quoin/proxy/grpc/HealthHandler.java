@@ -8,10 +8,14 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
+import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Futures;
+import dev.quoin.proxy.grpc.call.Identity;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.Map;
@@ -21,7 +25,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** {@code /health} reads a key from the cluster. {@code /proxy/health} also checks that the thread of watches responds. */
+/**
+ * {@code /health} reads a key from the cluster. A member audits each refusal, so after the first it sends an empty transaction, which
+ * needs a leader but no credentials. {@code /proxy/health} also checks that the thread of watches responds.
+ */
 final class HealthHandler implements HttpHandler {
     static final String PROXY_PATH = "/proxy/health";
     private static final RangeRequest PROBE =
@@ -30,11 +37,14 @@ final class HealthHandler implements HttpHandler {
     private static final int WATCH_SECONDS_MAX = 3;
 
     private final Client backend;
+    private final Client withLeader;
     private final Executor watchLoop;
     private final boolean withReason;
+    private volatile boolean refused;
 
     HealthHandler(Client backend, Executor watchLoop, boolean withReason) {
         this.backend = backend;
+        withLeader = new Caller(Identity.ANONYMOUS, true, "", Context.ROOT).viewOf(backend);
         this.watchLoop = watchLoop;
         this.withReason = withReason;
     }
@@ -49,8 +59,11 @@ final class HealthHandler implements HttpHandler {
             return;
         }
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS);
-        CompletableFuture<String> problem = backend.call(KVGrpc.getRangeMethod(), PROBE, options)
-                .handle((response, failure) -> failure == null ? "" : problem(Status.fromThrowable(failure)));
+        CompletableFuture<?> read = refused
+                ? withLeader.call(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance(), options)
+                : backend.call(KVGrpc.getRangeMethod(), PROBE, options);
+        CompletableFuture<String> problem =
+                read.handle((response, failure) -> failure == null ? "" : problem(Status.fromThrowable(failure)));
         if (request.path().equals(PROXY_PATH)) {
             problem = withTimeout(problem.thenApplyAsync(Function.identity(), watchLoop));
         }
@@ -66,9 +79,12 @@ final class HealthHandler implements HttpHandler {
     }
 
     /** A cluster that asks for credentials is up. */
-    private static String problem(Status status) {
+    private String problem(Status status) {
         boolean denied = status.getCode() == Status.Code.PERMISSION_DENIED
                 || "etcdserver: user name is empty".equals(status.getDescription());
+        if (denied) {
+            refused = true;
+        }
         return denied ? "" : "GET ERROR:" + Futures.describe(status);
     }
 
