@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.client.connection.Tokens;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
@@ -13,6 +14,7 @@ import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import io.grpc.Status;
 import java.time.Duration;
@@ -83,8 +85,45 @@ final class ProbeTest {
         try (Client client = proxy.client().token("secret").build()) {
             var state = check(client);
             proxy.next(ClusterGrpc.getMemberListMethod()).answer(MemberListResponse.getDefaultInstance());
-            proxy.next(KVGrpc.getRangeMethod()).end(Status.DEADLINE_EXCEEDED);
+            proxy.next(LeaseGrpc.getLeaseTimeToLiveMethod()).end(Status.DEADLINE_EXCEEDED);
             assertThat(state.join()).isEqualTo(ConnectionState.DISCONNECTED);
+        }
+    }
+
+    @Test
+    void aRestrictedUserIsCheckedWithoutAKeyBehindAProxy() throws Exception {
+        ScriptedMember proxy = new ScriptedMember();
+        try (Client client = proxy.client().token("secret").build()) {
+            var state = check(client);
+            proxy.next(ClusterGrpc.getMemberListMethod()).answer(MemberListResponse.getDefaultInstance());
+            assertThat(proxy.staysUncalled(KVGrpc.getRangeMethod())).isTrue();
+            proxy.next(LeaseGrpc.getLeaseTimeToLiveMethod())
+                    .answer(LeaseTimeToLiveResponse.newBuilder().setTTL(-1).build());
+            assertThat(state.join()).isEqualTo(ConnectionState.CONNECTED);
+        }
+    }
+
+    @Test
+    void refusedChecksOfAWatchComeLessAndLessOften() throws Exception {
+        ScriptedMember member = new ScriptedMember();
+        ClientBuilder builder = member.client();
+        Duration interval = Duration.ofMillis(5);
+        builder.settings.checkInterval = interval;
+        try (Client client = builder.build()) {
+            var unused = client.watch(Keys.watchOfPrefix(Keys.of("w")).build(), response -> {});
+            member.next(WatchGrpc.getWatchMethod())
+                    .send(WatchResponse.newBuilder()
+                            .setHeader(ScriptedMember.at(1))
+                            .setCreated(true)
+                            .build());
+            var read = member.next(KVGrpc.getRangeMethod());
+            long began = System.nanoTime();
+            for (int i = 0; i < 11; i++) {
+                read.end(Status.PERMISSION_DENIED);
+                read = member.next(KVGrpc.getRangeMethod());
+            }
+            assertThat(Duration.ofNanos(System.nanoTime() - began))
+                    .isGreaterThan(interval.multipliedBy(2 * (2 + 4 + 8 + 16 + 32)));
         }
     }
 

@@ -3,12 +3,14 @@ package dev.quoin.client.connection;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.progress.TokenExpiry;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The list of members, which any user may read. A proxy answers that by itself, and etcd 3.4 only checks for a leader.
  * </ol>
  *
- * <p>The last resort is a read that is refused, because a member catches up with its leader before it refuses. Thread-safe.
+ * <p>Behind such a proxy, a check of the cluster asks the leader about a lease, which any user may. That does not show a stall. So the last
+ * resort of a probe is a read that is refused, because a member catches up with its leader before it refuses. Thread-safe.
  */
 final class Probes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -51,6 +54,7 @@ final class Probes {
     private final AtomicReference<@Nullable Permitted> permitted = new AtomicReference<>();
     private volatile boolean restricted;
     private volatile boolean listIsUseless;
+    private volatile boolean behindProxy;
 
     Probes(Tokens tokens, Settings settings) {
         this.tokens = tokens;
@@ -147,7 +151,16 @@ final class Probes {
      */
     CompletableFuture<Boolean> check(Channel own, Channel view, CallOptions options) {
         Permitted known = restricted ? stillPermitted() : null;
-        return known == null ? readAsUser(view, options, null) : read(known, own, options, null);
+        if (known != null) {
+            return read(known, own, options, null);
+        }
+        return behindProxy ? askLeader(view, options) : readAsUser(view, options, null);
+    }
+
+    private static CompletableFuture<Boolean> askLeader(Channel channel, CallOptions options) {
+        LeaseTimeToLiveRequest noLease = LeaseTimeToLiveRequest.getDefaultInstance();
+        return Calls.map(
+                Calls.unary(channel, LeaseGrpc.getLeaseTimeToLiveMethod(), noLease, options), response -> true);
     }
 
     private CompletableFuture<Boolean> read(
@@ -226,8 +239,9 @@ final class Probes {
         headers.put(Calls.REQUIRE_LEADER, "true");
         return Calls.map(
                 Calls.unary(channel, ClusterGrpc.getMemberListMethod(), MEMBERS, options, headers), response -> {
-                    listIsUseless = response.getHeader().getMemberId() == 0;
-                    return !listIsUseless;
+                    behindProxy = response.getHeader().getMemberId() == 0;
+                    listIsUseless = behindProxy;
+                    return !behindProxy;
                 });
     }
 
