@@ -48,6 +48,7 @@ final class IntermediariesTest {
                         .build();
                 Client client = through(running).build()) {
             Ownership kept = client.mutex(mischief.prefix + "kept", TTL).lock();
+            kept.onLost(reason -> mischief.check(false, "a lease is lost: " + reason));
             BasicCallers basic = new BasicCallers(mischief, client, direct);
             RecipeCallers recipes = new RecipeCallers(
                     mischief, client, direct, () -> through(running).build());
