@@ -20,6 +20,7 @@ public final class JulLines extends Handler {
 
     public JulLines() throws IOException {
         this.log = EtcdLog.open(LogSettings.from(System.getProperties()));
+        log.stopWaiting();
     }
 
     @Override
@@ -41,7 +42,9 @@ public final class JulLines extends Handler {
     public void flush() {}
 
     @Override
-    public void close() {}
+    public void close() {
+        log.close();
+    }
 
     /** What {@code java.util.logging.config.class} names. */
     public static final class Configuration {

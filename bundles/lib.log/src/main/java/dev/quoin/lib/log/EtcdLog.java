@@ -38,12 +38,12 @@ public final class EtcdLog implements AutoCloseable {
      * @throws IOException if a file among them cannot be opened
      */
     public static EtcdLog open(LogSettings settings) throws IOException {
-        return new EtcdLog(settings, LogOutput.open(settings.outputs(), settings.rotation()));
+        return new EtcdLog(settings, LogOutput.open(settings));
     }
 
     /** A log to standard error, for when the outputs asked for cannot be opened. */
     static EtcdLog standardError(LogSettings settings) {
-        return new EtcdLog(settings, LogOutput.standardError());
+        return new EtcdLog(settings, LogOutput.standardError(settings.form()));
     }
 
     /** Returns the host application's logger that replaces the outputs, or null if there is none. */
@@ -71,6 +71,14 @@ public final class EtcdLog implements AutoCloseable {
     /** Replaces these texts in all later lines. */
     void mask(List<String> longestFirst) {
         secrets = new MaskedSecrets(longestFirst);
+    }
+
+    /**
+     * Makes the log fit for threads that serve requests: no later line waits for the reader of a pipe, a socket or a terminal.
+     * The caller must {@link #close} the log before the process ends. Otherwise each line waits until it is written or the reader has stopped.
+     */
+    public void stopWaiting() {
+        output.stopWaiting();
     }
 
     /** Closes the files among the outputs. What is written later is lost, quietly. */

@@ -51,6 +51,11 @@ public final class EtcdLogProvider implements SLF4JServiceProvider, ILoggerFacto
         log.reopen();
     }
 
+    /** See {@link EtcdLog#stopWaiting}. */
+    void stopWaiting() {
+        log.stopWaiting();
+    }
+
     /** Closes the files that lines go to. */
     void close() {
         log.close();

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * In a framework its properties count before the system's, so that several frameworks in one process log apart. The bundle
- * is started before anything that logs, and stopped after it: then the files are closed.
+ * is started before anything that logs, and stopped after it: then the queued lines are written and the files are closed.
  */
 public final class LogActivator implements BundleActivator {
     private static final List<String> NAMES = List.of(
@@ -31,8 +31,11 @@ public final class LogActivator implements BundleActivator {
             }
         }
         AmbientProperties.use(given);
-        if (stopped && LoggerFactory.getILoggerFactory() instanceof EtcdLogProvider provider) {
-            provider.reopen();
+        if (LoggerFactory.getILoggerFactory() instanceof EtcdLogProvider provider) {
+            if (stopped) {
+                provider.reopen();
+            }
+            provider.stopWaiting();
         }
         stopped = false;
         OsgiLog.register(context);

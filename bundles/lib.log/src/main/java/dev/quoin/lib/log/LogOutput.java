@@ -5,8 +5,10 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -15,28 +17,37 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places that lines go to. A line is handed to the operating system before {@link #write} returns, in one write call,
- * so that lines of two processes on one file do not mix and none is lost at exit.
+ * The places that lines go to. Each line takes one write call, so that lines of two processes on one file do not mix. A regular file
+ * has the line when {@link #write} returns. Any other output has a reader that can stop, and so gets its lines through a {@link LineQueue}.
  */
 final class LogOutput implements AutoCloseable {
     private static final String DISCARD = "/dev/null";
+    private static final String DROPPED = "dropped log lines because the log was not read in time";
 
     /**
      * One output.
      *
      * @param owned false for the standard streams, which are never closed
      * @param journal whether each line starts with its syslog priority, which journald reads and removes
+     * @param queue null for a regular file
      */
-    private record Sink(OutputStream stream, boolean owned, boolean journal) {}
+    private record Sink(
+            OutputStream stream,
+            boolean owned,
+            boolean journal,
+            @Nullable LineQueue queue) {}
 
     private final Set<String> names;
     private final @Nullable LogRotation rotation;
+    private final LineFormat format;
     private volatile List<Sink> sinks;
+    private volatile boolean waits = true;
 
-    private LogOutput(Set<String> names, @Nullable LogRotation rotation) throws IOException {
+    private LogOutput(Set<String> names, @Nullable LogRotation rotation, LineForm form) throws IOException {
         this.names = names;
         this.rotation = rotation;
-        this.sinks = openAll(names, rotation);
+        this.format = LineFormat.of(form);
+        this.sinks = openAll();
     }
 
     /**
@@ -44,27 +55,27 @@ final class LogOutput implements AutoCloseable {
      *
      * @throws IOException if a file cannot be opened for appending
      */
-    static LogOutput open(List<String> outputs, @Nullable LogRotation rotation) throws IOException {
+    static LogOutput open(LogSettings settings) throws IOException {
         LinkedHashSet<String> names = new LinkedHashSet<>();
-        for (String output : outputs) {
+        for (String output : settings.outputs()) {
             names.add(output.equals("default") ? "stderr" : output);
         }
-        return new LogOutput(names, rotation);
+        return new LogOutput(names, settings.rotation(), settings.form());
     }
 
-    static LogOutput standardError() {
+    static LogOutput standardError(LineForm form) {
         try {
-            return new LogOutput(Set.of("stderr"), null);
+            return new LogOutput(Set.of("stderr"), null, form);
         } catch (IOException e) {
             throw new IllegalStateException("standard error needs no opening", e);
         }
     }
 
-    private static List<Sink> openAll(Set<String> names, @Nullable LogRotation rotation) throws IOException {
+    private List<Sink> openAll() throws IOException {
         List<Sink> opened = new ArrayList<>();
         if (!names.contains(DISCARD)) {
             for (String name : names) {
-                opened.add(sink(name, rotation));
+                opened.add(sink(name));
             }
         }
         return opened;
@@ -72,30 +83,65 @@ final class LogOutput implements AutoCloseable {
 
     /** Opens again what {@link #close} closed. */
     void reopen() throws IOException {
-        sinks = openAll(names, rotation);
+        sinks = openAll();
     }
 
-    private static Sink sink(String name, @Nullable LogRotation rotation) throws IOException {
+    private Sink sink(String name) throws IOException {
         return switch (name) {
-            case "stderr" -> new Sink(new FileOutputStream(FileDescriptor.err), false, false);
-            case "stdout" -> new Sink(new FileOutputStream(FileDescriptor.out), false, false);
+            case "stderr" -> sink(new FileOutputStream(FileDescriptor.err), "/dev/stderr", false, false);
+            case "stdout" -> sink(new FileOutputStream(FileDescriptor.out), "/dev/stdout", false, false);
             // systemd sets the variable for a service whose output it has connected to the journal.
             case LogSettings.JOURNAL ->
-                new Sink(new FileOutputStream(FileDescriptor.err), false, System.getenv("JOURNAL_STREAM") != null);
+                sink(
+                        new FileOutputStream(FileDescriptor.err),
+                        "/dev/stderr",
+                        false,
+                        System.getenv("JOURNAL_STREAM") != null);
             default ->
-                new Sink(
+                sink(
                         rotation == null
                                 ? new FileOutputStream(name, true)
                                 : new RotatingFile(Path.of(name), rotation, Clock.system(ZoneId.systemDefault())),
+                        name,
                         true,
                         false);
         };
     }
 
+    private Sink sink(OutputStream stream, String path, boolean owned, boolean journal) {
+        LineQueue queue = Files.isRegularFile(Path.of(path))
+                ? null
+                : new LineQueue(stream, dropped -> encode(LogLevel.WARN, gapLine(dropped), journal));
+        return new Sink(stream, owned, journal, queue);
+    }
+
+    private CharSequence gapLine(long dropped) {
+        Instant now = Instant.now();
+        StringBuilder line = new StringBuilder();
+        List<LogLine.Field> fields = List.of(new LogLine.Field("lines", dropped));
+        format.append(
+                line,
+                new LogLine(
+                        LogLevel.WARN, now.getEpochSecond(), now.getNano(), "log/LogOutput", DROPPED, fields, null));
+        return line;
+    }
+
+    /** See {@link EtcdLog#stopWaiting}. */
+    void stopWaiting() {
+        waits = false;
+    }
+
     void write(LogLevel level, CharSequence line) {
         for (Sink sink : sinks) {
-            String text = sink.journal() ? "<" + priority(level) + ">" + line : line.toString();
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = encode(level, line, sink.journal());
+            LineQueue queue = sink.queue();
+            if (queue != null) {
+                queue.add(bytes);
+                if (waits) {
+                    queue.drain();
+                }
+                continue;
+            }
             synchronized (sink) {
                 try {
                     sink.stream().write(bytes);
@@ -104,6 +150,10 @@ final class LogOutput implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private static byte[] encode(LogLevel level, CharSequence line, boolean journal) {
+        return (journal ? "<" + priority(level) + ">" + line : line.toString()).getBytes(StandardCharsets.UTF_8);
     }
 
     private static int priority(LogLevel level) {
@@ -116,10 +166,16 @@ final class LogOutput implements AutoCloseable {
         };
     }
 
-    /** Closes the files. Lines that are written to them later are lost. */
+    /** Writes the queued lines while they are read, and closes the files. Lines that are written to those later are lost. */
     @Override
     public void close() {
+        waits = true;
         for (Sink sink : sinks) {
+            LineQueue queue = sink.queue();
+            if (queue != null && !queue.drain()) {
+                // Closing could wait for the write that hangs.
+                continue;
+            }
             synchronized (sink) {
                 try {
                     if (sink.owned()) {
