@@ -67,6 +67,7 @@ final class Endpoint implements AutoCloseable {
         Endpoint endpoint = new Endpoint(settings, context);
         try {
             endpoint.openAll(tls);
+            TlsListeners.keepRenewing(settings, endpoint.loops.metrics());
             return endpoint;
         } catch (EndpointException | RuntimeException | LinkageError e) {
             endpoint.close();

@@ -11,6 +11,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,8 +41,7 @@ final class TlsListeners {
     }
 
     static TlsListeners open(EndpointSettings settings) throws EndpointException {
-        List<MemberUrl> clients = new ArrayList<>(settings.client());
-        clients.addAll(settings.clientHttp());
+        List<MemberUrl> clients = clientUrls(settings);
         try {
             // Checked even if no URL is secure, as in etcd.
             CipherSuites.check(settings.clientTls().cipherSuites());
@@ -57,6 +59,35 @@ final class TlsListeners {
         } catch (TlsFilesException e) {
             throw new EndpointException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static List<MemberUrl> clientUrls(EndpointSettings settings) {
+        List<MemberUrl> clients = new ArrayList<>(settings.client());
+        clients.addAll(settings.clientHttp());
+        return clients;
+    }
+
+    /** Renews the self-signed certificates in time, until {@code timer} is shut down. The next handshake reads the new files. */
+    static void keepRenewing(EndpointSettings settings, ScheduledExecutorService timer) {
+        if (settings.clientAutoTls() && settings.clientTls().absent()) {
+            keepRenewing(clientUrls(settings), settings, "client", timer);
+        }
+        if (settings.peerAutoTls() && settings.peerTls().absent()) {
+            keepRenewing(settings.peer(), settings, "peer", timer);
+        }
+    }
+
+    private static void keepRenewing(
+            List<MemberUrl> urls, EndpointSettings settings, String kind, ScheduledExecutorService timer) {
+        Runnable check = () -> {
+            try {
+                selfSigned(urls, settings, kind);
+            } catch (TlsFilesException e) {
+                LOG.atWarn().setCause(e).log("cannot renew the self-signed certificate");
+            }
+        };
+        long millis = AutoTls.CHECK_INTERVAL.toMillis();
+        Future<?> unused = timer.scheduleWithFixedDelay(check, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     @Nullable
@@ -114,10 +145,14 @@ final class TlsListeners {
             LOG.warn("ignoring {} auto TLS since certs given", kind);
             return given;
         }
+        return given.with(selfSigned(urls, settings, kind));
+    }
+
+    private static TlsFiles selfSigned(List<MemberUrl> urls, EndpointSettings settings, String kind)
+            throws TlsFilesException {
         Path directory = settings.dataDir().resolve("fixtures").resolve(kind);
         List<String> hosts = urls.stream().map(MemberUrl::host).distinct().toList();
-        TlsFiles made = AutoTls.in(directory, hosts, settings.selfSignedYears(), Instant.now());
-        return given.with(made.certificate(), made.key());
+        return AutoTls.in(directory, hosts, settings.selfSignedYears(), Instant.now());
     }
 
     private static void requireCertificate(List<MemberUrl> urls, TlsFiles files, String flags, String kind)

@@ -1,11 +1,14 @@
 package dev.quoin.endpoint.tls;
 
 import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.slf4j.Logger;
@@ -15,10 +18,16 @@ import org.slf4j.LoggerFactory;
 public final class AutoTls {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTls.class);
 
+    /** How often a running member calls {@link #in}. */
+    public static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
+
+    /** Short, because a client that trusts a copy of the certificate works until it is replaced. */
+    private static final Duration RENEWAL_MARGIN = Duration.ofHours(1);
+
     private AutoTls() {}
 
     /**
-     * Returns the files in a directory, after creating them for these hosts if either is missing.
+     * Returns the files in a directory, after creating them for these hosts if either is missing or the certificate is about to expire.
      *
      * @throws TlsFilesException if they cannot be created
      */
@@ -27,6 +36,7 @@ public final class AutoTls {
         Path certificate = directory.resolve("cert.pem").toAbsolutePath();
         Path key = directory.resolve("key.pem").toAbsolutePath();
         if (Files.exists(certificate) && Files.exists(key)) {
+            renewIfDue(certificate, key, hosts, years, now);
             return TlsFiles.of(certificate, key);
         }
         try {
@@ -41,5 +51,40 @@ public final class AutoTls {
         } catch (IOException | GeneralSecurityException e) {
             throw new TlsFilesException("cannot create a self-signed certificate in " + directory, e);
         }
+    }
+
+    /**
+     * A failure leaves the old pair in use. The certificate is replaced last, so that a renewal that a crash has interrupted is still
+     * due at the next start.
+     */
+    private static void renewIfDue(Path certificate, Path key, List<String> hosts, int years, Instant now) {
+        try {
+            List<X509Certificate> chain = PemFile.read(certificate).certificates();
+            if (chain.size() != 1
+                    || !isGenerated(chain.get(0))
+                    || now.plus(RENEWAL_MARGIN)
+                            .isBefore(chain.get(0).getNotAfter().toInstant())) {
+                return;
+            }
+            Path nextCertificate = certificate.resolveSibling("cert.pem.next");
+            Path nextKey = key.resolveSibling("key.pem.next");
+            SelfSigned.ecdsa(hosts, years, now).write(nextCertificate, nextKey);
+            FileOperations.syncFile(nextKey);
+            FileOperations.syncFile(nextCertificate);
+            FileOperations.rename(nextKey, key);
+            FileOperations.rename(nextCertificate, certificate);
+            LOG.atInfo().addKeyValue("path", certificate).log("renewed the self-signed certificate");
+        } catch (IOException | GeneralSecurityException | TlsFilesException e) {
+            LOG.atWarn()
+                    .addKeyValue("path", certificate)
+                    .addKeyValue("error", e.toString())
+                    .log("cannot renew the self-signed certificate");
+        }
+    }
+
+    /** Whether Quoin or etcd made it. A person may have put another certificate in its place. */
+    private static boolean isGenerated(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName().equals("O=etcd")
+                && certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
     }
 }

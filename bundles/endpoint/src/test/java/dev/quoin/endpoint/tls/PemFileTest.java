@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.RSAPrivateKey;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,49 @@ final class PemFileTest {
         byte[] before = Files.readAllBytes(first.certificate());
         assertThat(AutoTls.in(directory, List.of("b"), 1, Instant.now())).isEqualTo(first);
         assertThat(first.certificate()).hasBinaryContent(before);
+    }
+
+    @Test
+    void certificateMadeHereIsRenewedInItsLastHour() throws TlsFilesException {
+        TlsFiles files = AutoTls.in(directory, List.of("a"), 1, Instant.now());
+        Instant end = endOf(files);
+        assertThat(endOf(AutoTls.in(directory, List.of("a"), 1, end.minusSeconds(3_601))))
+                .isEqualTo(end);
+        assertThat(endOf(AutoTls.in(directory, List.of("a"), 1, Instant.EPOCH))).isEqualTo(end);
+        assertThat(endOf(AutoTls.in(directory, List.of("a"), 1, end.minusSeconds(3_599))))
+                .isAfter(end);
+        files.checkKeyPair();
+    }
+
+    @Test
+    void aRenewalThatFailsLeavesTheOldPair() throws TlsFilesException, IOException {
+        TlsFiles files = AutoTls.in(directory, List.of("a"), 1, Instant.now());
+        Instant end = endOf(files);
+        Files.createDirectory(directory.resolve("cert.pem.next.part"));
+        assertThat(endOf(AutoTls.in(directory, List.of("a"), 1, end))).isEqualTo(end);
+        files.checkKeyPair();
+    }
+
+    @Test
+    void anExpiredCertificateOfAnotherOriginIsKept() throws Exception {
+        TlsFiles files = AutoTls.in(directory, List.of("a"), 1, Instant.now());
+        Instant end = endOf(files);
+        byte[] der = PemFile.read(files.certificate()).certificates().get(0).getEncoded();
+        byte[] renamed = new String(der, ISO_8859_1).replace("etcd", "mine").getBytes(ISO_8859_1);
+        Files.writeString(
+                files.certificate(),
+                "-----BEGIN CERTIFICATE-----\n" + Base64.getMimeEncoder().encodeToString(renamed)
+                        + "\n-----END CERTIFICATE-----\n");
+        assertThat(endOf(AutoTls.in(directory, List.of("a"), 1, end.plusSeconds(1))))
+                .isEqualTo(end);
+    }
+
+    private static Instant endOf(TlsFiles files) throws TlsFilesException {
+        return PemFile.read(files.certificate())
+                .certificates()
+                .get(0)
+                .getNotAfter()
+                .toInstant();
     }
 
     private static BigInteger secret(PrivateKey key) {
