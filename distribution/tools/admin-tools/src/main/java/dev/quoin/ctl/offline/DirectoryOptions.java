@@ -13,6 +13,6 @@ public final class DirectoryOptions {
     private @Nullable Path wal;
 
     public OfflineMember member() {
-        return OfflineMember.at(data, wal);
+        return OfflineMember.at(data, wal).keepingOwners();
     }
 }

@@ -16,6 +16,7 @@ import dev.quoin.ctl.CommandException;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.offline.CurrentCopy;
 import dev.quoin.server.offline.MemberFiles;
@@ -40,6 +41,7 @@ public final class OfflineMember {
     private final Clock clock = new SystemClock();
     private final Path dataDirectory;
     private final Path walDirectory;
+    private volatile @Nullable FileOwners owners;
 
     /** @param walDirectory null for {@code member/wal} in the data directory */
     public OfflineMember(Disk disk, Path dataDirectory, @Nullable Path walDirectory) {
@@ -51,6 +53,39 @@ public final class OfflineMember {
     /** A directory on this machine's file system. */
     public static OfflineMember at(Path dataDirectory, @Nullable Path walDirectory) {
         return new OfflineMember(new LocalDisk(), dataDirectory, walDirectory);
+    }
+
+    /**
+     * If this process is root's, the files that it creates here from now on go to the member's user when it exits, also after a failure
+     * or an interrupt. Returns this.
+     */
+    public OfflineMember keepingOwners() {
+        if (FileOwners.ROOT.equals(System.getProperty("user.name"))) {
+            try {
+                owners = new FileOwners(dataDirectory, walDirectory);
+                Runtime.getRuntime().addShutdownHook(new Thread(this::restoreOwners, "quoin-owners"));
+            } catch (IOException e) {
+                warnOfOwners(e);
+            }
+        }
+        return this;
+    }
+
+    /** Does at once what {@link #keepingOwners} does at the exit, for files that a running member is about to open. */
+    public void restoreOwners() {
+        FileOwners known = owners;
+        try {
+            if (known != null) {
+                known.restore();
+            }
+        } catch (IOException e) {
+            warnOfOwners(e);
+        }
+    }
+
+    private void warnOfOwners(IOException cause) {
+        System.err.println("Warning: cannot keep the owner of the files in " + dataDirectory + " ("
+                + FailureText.of(cause) + "); give them to the member's user with chown -R");
     }
 
     public Path dataDirectory() {

@@ -68,6 +68,7 @@ final class MemberDirectory {
 
     /** Hands a whole database over to the member, durably. */
     void commit() throws IOException {
+        offline.restoreOwners();
         disk.rename(snap.resolve(PART), offline.fetchedDatabase());
         disk.syncDirectory(snap);
     }
