@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
 import java.security.Security;
-import java.util.Map;
 import javax.crypto.Cipher;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the Amazon Corretto Crypto Provider before the JDK's providers. The handshake and the rules for certificates remain the
@@ -24,7 +24,7 @@ import javax.crypto.Cipher;
  * would unpack it into a temporary directory, which may be read-only or {@code noexec}.
  */
 final class NativeCryptography {
-    /** A system property that names the provider once it is logged. The endpoint logs the provider where this is not set. */
+    /** A system property that names the provider, and is empty before its first use. The endpoint logs the provider where this is not set. */
     private static final String LOGGED = "quoin.tls.provider";
 
     /** A system property; {@code false} keeps the JDK's providers, such as a FIPS provider in {@code java.security}. */
@@ -41,33 +41,22 @@ final class NativeCryptography {
 
     private NativeCryptography() {}
 
-    /** Whether a configuration names a TLS URL or a certificate. Loading the provider takes a fifth of a second. */
-    static boolean isUseful(Map<String, Map<String, Object>> configurations) {
-        return configurations.values().stream()
-                .flatMap(configuration -> configuration.entrySet().stream())
-                .anyMatch(property -> usesTls(
-                        property.getKey(),
-                        property.getValue() instanceof String[] list
-                                ? String.join(",", list)
-                                : String.valueOf(property.getValue())));
-    }
-
-    private static boolean usesTls(String name, String value) {
-        return value.contains("https://")
-                || value.contains("unixs:")
-                || (!value.isEmpty()
-                        && (name.endsWith("cert") || name.endsWith("cert-file") || name.endsWith("ca-file")));
-    }
-
-    /** Installs the provider if it can be loaded, and logs which one serves. Does nothing the second time. */
-    static void install(Path home, LaunchLog log) {
-        if (System.getProperty(LOGGED) != null) {
-            return;
+    /** Loading the provider takes a fifth of a second, which a process without ciphers and signatures saves. Does nothing the second time. */
+    static void installOnFirstUse(Path home, LaunchLog log) {
+        if (System.getProperty(LOGGED) == null) {
+            System.setProperty(LOGGED, "");
+            Security.insertProviderAt(new DeferredProvider(() -> install(home, log)), 1);
         }
+    }
+
+    /** Installs the provider if it can be loaded, and logs which one serves. Returns null if the JDK's providers do. */
+    private static @Nullable Provider install(Path home, LaunchLog log) {
+        Provider loaded = null;
         String error = "";
         try {
             if (!"false".equals(System.getProperty(ENABLED))) {
-                Security.insertProviderAt(load(home.resolve("lib/native")), 1);
+                loaded = load(home.resolve("lib/native"));
+                Security.insertProviderAt(loaded, 1);
             }
         } catch (IOException | ReflectiveOperationException | LinkageError | SecurityException e) {
             error = e.toString();
@@ -79,6 +68,7 @@ final class NativeCryptography {
         } else {
             log.write(LogLevel.INFO, MESSAGE, "provider", provider, "native-provider-error", error);
         }
+        return loaded;
     }
 
     /** Also runs the native provider's self-tests; if they fail, the next provider serves. */

@@ -102,9 +102,7 @@ public final class ServerProcess {
     }
 
     public void start(List<BundleEntry> bundles, Map<String, Map<String, Object>> configurations) throws Refusal {
-        if (NativeCryptography.isUseful(configurations)) {
-            NativeCryptography.install(home, log);
-        }
+        NativeCryptography.installOnFirstUse(home, log);
         try {
             framework.start(bundles, configurations);
         } catch (Refusal refusal) {

@@ -7,13 +7,17 @@ import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyFactory;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
+import java.security.Security;
+import java.security.Signature;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,12 +32,12 @@ class NativeCryptographyTest {
     }
 
     @Test
-    void theJdkServesWhereThereIsNoLibraryAndOneLineSaysSo() throws IOException {
+    void theJdkServesWhereThereIsNoLibraryAndOneLineSaysSo() throws Exception {
         assertThat(lineAfterInstalling()).contains("\"provider\":\"SunJCE\"", "native-provider-error", "lib/native");
     }
 
     @Test
-    void aTruncatedLibraryIsNotLoaded() throws IOException {
+    void aTruncatedLibraryIsNotLoaded() throws Exception {
         Path platform =
                 home.resolve("lib/native/" + System.getProperty("os.name") + "-" + System.getProperty("os.arch"));
         byte[] head = ByteBuffer.allocate(4_096)
@@ -45,28 +49,39 @@ class NativeCryptographyTest {
         assertThat(lineAfterInstalling()).contains("\"provider\":\"SunJCE\"", "is truncated");
     }
 
-    private String lineAfterInstalling() throws IOException {
+    private String lineAfterInstalling() throws Exception {
         Path file = home.resolve("log");
         LaunchLog log =
                 LaunchLog.of(EtcdLog::open, new LogSettings(LogLevel.INFO, LineForm.JSON, List.of(file.toString())));
-        NativeCryptography.install(home, log);
-        NativeCryptography.install(home, log);
+        NativeCryptography.installOnFirstUse(home, log);
+        NativeCryptography.installOnFirstUse(home, log);
+        assertThat(MessageDigest.getInstance("SHA-256").digest()).isNotEmpty();
+        assertThat(file).isEmptyFile();
+        assertThat(Signature.getInstance("SHA256withRSA").getProvider().getName())
+                .isEqualTo("SunRsaSign");
         assertThat(Files.readAllLines(file)).hasSize(1);
         return Files.readString(file);
     }
 
     @Test
-    void isLoadedOnlyForAProcessThatUsesTls() {
-        assertThat(isUseful("listen-peer-urls", new String[] {"http://a:1", "https://a:2"}))
-                .isTrue();
-        assertThat(isUseful("endpoints", "unixs://socket:0")).isTrue();
-        assertThat(isUseful("cacert", "ca.crt")).isTrue();
-        assertThat(isUseful("peer-cert-file", "peer.crt")).isTrue();
-        assertThat(isUseful("peer-cert-file", "")).isFalse();
-        assertThat(isUseful("listen-client-urls", "http://a:1")).isFalse();
-    }
+    void theFirstLookUpIsAlreadyServedByTheInstalledProvider() throws Exception {
+        Provider real = new Provider("Real", "1", "") {
+            private static final long serialVersionUID = 1;
 
-    private static boolean isUseful(String name, Object value) {
-        return NativeCryptography.isUseful(Map.of("pid", Map.of(name, value)));
+            {
+                putService(new Service(this, "KeyFactory", "RSA", "", null, null) {
+                    @Override
+                    public Object newInstance(Object parameter) throws NoSuchAlgorithmException {
+                        return Security.getProvider("SunRsaSign")
+                                .getService("KeyFactory", "RSA")
+                                .newInstance(null);
+                    }
+                });
+            }
+        };
+        Provider deferred = new DeferredProvider(() -> real);
+        Security.insertProviderAt(deferred, 1);
+        assertThat(KeyFactory.getInstance("RSA").getProvider().getName()).isEqualTo("Real");
+        assertThat(Security.getProvider(deferred.getName())).isNull();
     }
 }
