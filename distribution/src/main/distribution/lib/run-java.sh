@@ -163,11 +163,11 @@ collector_options() {
         -XX:MaxGCPauseMillis=50 "-XX:G1MixedGCCountTarget=$((heap <= 2048 ? 4 : 12))" -XX:GCTimeRatio=1 \
         -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=120000 \
         -XX:+ExplicitGCInvokesConcurrent
-      user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true
+      user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true -Dquoin.trim-heap.regularly=true
       ;;
     Serial)
       default "-Xms$((heap < 128 ? heap : 128))m" "-Xmn${young}m"
-      # This collector stops the process, so only a small heap is collected for the sake of memory.
+      # This collector stops the process, so only a small heap is collected for the sake of memory, and never by the clock.
       ! is_small || default -XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps -Dquoin.trim-heap=true
       ;;
     *) default "-Xms$((heap < 128 ? heap : 128))m" ;;

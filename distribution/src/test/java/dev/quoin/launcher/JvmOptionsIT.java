@@ -115,7 +115,10 @@ class JvmOptionsIT {
     @Test
     void g1KeepsItsOptionsWhenTheUserNamesIt() throws IOException {
         assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "300m", "QUOIN_JAVA_OPTS", "-XX:+UseG1GC")))
-                .contains("-XX:G1ExpandByPercentOfAvailable=0", "-Dquoin.trim-heap=true")
+                .contains(
+                        "-XX:G1ExpandByPercentOfAvailable=0",
+                        "-Dquoin.trim-heap=true",
+                        "-Dquoin.trim-heap.regularly=true")
                 .doesNotContain("-XX:+UseSerialGC");
     }
 
@@ -130,7 +133,8 @@ class JvmOptionsIT {
     @Test
     void theSerialCollectorIsAskedToTrimOnlyASmallHeap() throws IOException {
         assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "384m")))
-                .contains("-XX:+UseSerialGC", "-Dquoin.trim-heap=true");
+                .contains("-XX:+UseSerialGC", "-Dquoin.trim-heap=true")
+                .doesNotContain("-Dquoin.trim-heap.regularly=true");
         assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "4g", "QUOIN_JAVA_OPTS", "-XX:+UseSerialGC")))
                 .doesNotContain("-Dquoin.trim-heap=true");
     }

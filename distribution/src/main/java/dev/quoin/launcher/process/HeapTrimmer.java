@@ -14,6 +14,9 @@ public final class HeapTrimmer {
     /** A system property. The start script sets it only where {@link System#gc} is concurrent, or the heap is small. */
     private static final String ENABLED = "quoin.trim-heap";
 
+    /** A system property. The start script sets it only where {@link System#gc} is concurrent. */
+    private static final String REGULARLY = "quoin.trim-heap.regularly";
+
     private static final long INTERVAL_MILLIS = 3_000;
 
     /** Two minutes, after which Go's runtime collects too. */
@@ -29,6 +32,7 @@ public final class HeapTrimmer {
     private static final int FREE_PERCENT_MIN = 35;
 
     private final long initialBytes;
+    private final boolean regularly;
 
     /** The smallest size of the heap since the last collection that this class started, or since the start. */
     private long smallestBytes;
@@ -37,7 +41,8 @@ public final class HeapTrimmer {
     private int regularWithoutChange;
     private long checksSinceCollection;
 
-    HeapTrimmer(long initialBytes) {
+    HeapTrimmer(long initialBytes, boolean regularly) {
+        this.regularly = regularly;
         this.initialBytes = initialBytes;
         this.smallestBytes = initialBytes;
     }
@@ -48,7 +53,7 @@ public final class HeapTrimmer {
             return;
         }
         Runtime runtime = Runtime.getRuntime();
-        HeapTrimmer trimmer = new HeapTrimmer(runtime.totalMemory());
+        HeapTrimmer trimmer = new HeapTrimmer(runtime.totalMemory(), Boolean.getBoolean(REGULARLY));
         TimerTask check = new TimerTask() {
             @Override
             public void run() {
@@ -61,15 +66,16 @@ public final class HeapTrimmer {
     }
 
     /**
-     * A collection is due at once if the heap has outgrown its data. It is due regularly while the heap is above its initial size,
-     * unless the last regular collections have not changed that size.
+     * A collection is due at once if the heap has outgrown its data. A concurrent one is also due regularly while the heap is above its
+     * initial size, unless the last regular collections have not changed that size.
      */
     boolean isDue(long heapBytes, long freeBytes) {
         regularWithoutChange = heapBytes == lastBytes ? regularWithoutChange : 0;
         lastBytes = heapBytes;
         checksSinceCollection++;
         boolean outgrown = heapBytes > smallestBytes && freeBytes > YOUNG_BYTES + heapBytes / 100 * FREE_PERCENT_MIN;
-        boolean regular = heapBytes > initialBytes
+        boolean regular = regularly
+                && heapBytes > initialBytes
                 && checksSinceCollection >= CHECKS_BETWEEN_REGULAR
                 && regularWithoutChange < REGULAR_WITHOUT_CHANGE_MAX;
         if (!outgrown && !regular) {

@@ -6,7 +6,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HeapTrimmerTest {
-    private final HeapTrimmer trimmer = new HeapTrimmer(128 << 20);
+    private final HeapTrimmer trimmer = new HeapTrimmer(128 << 20, true);
+
+    @Test
+    void aCollectorThatStopsTheProcessNeverRunsByTheClock() {
+        HeapTrimmer serial = new HeapTrimmer(128 << 20, false);
+        for (int check = 0; check < 10 * HeapTrimmer.CHECKS_BETWEEN_REGULAR; check++) {
+            assertThat(serial.isDue(200 << 20, 20 << 20)).isFalse();
+        }
+        assertThat(serial.isDue(250 << 20, 200 << 20)).isTrue();
+    }
 
     @Test
     void collectsEachTimeTheHeapHasOutgrownItsData() {
