@@ -1,5 +1,6 @@
 package dev.quoin.oidc;
 
+import dev.quoin.gocompat.flags.Spaces;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** One entry of {@code --oidc-issuers}. A URL or file that is not given is empty. Several entries may have the same issuer. */
 record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCas, String tokenFile, ClaimRules rules) {
@@ -27,7 +29,11 @@ record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCa
             "token-file");
     private static final List<String> REPEATABLE = List.of("audience", "trusted-audience", "require", "group");
 
-    /** Parses {@code name=value} options, with commas between them and semicolons between entries. */
+    /** The name of a group and the value of a claim may have spaces, so there only a complete pair can precede another option. */
+    private static final Pattern TWO_OPTIONS = Pattern.compile("(?:(?:group|require)=[^=]*+=|(?!group=|require=)).*\\h"
+            + "(?:(?:group|require)=[^=]++=|(?!group=|require=)(?:" + String.join("|", NAMES) + ")=).*");
+
+    /** Parses {@code name=value} options, with commas or line breaks between them and semicolons between entries. */
     static List<IssuerOptions> parse(String text) {
         List<IssuerOptions> issuers = new ArrayList<>();
         for (String part : text.split(";", -1)) {
@@ -54,8 +60,11 @@ record IssuerOptions(String url, String jwksUrl, String caFile, boolean systemCa
 
     private static IssuerOptions parseOne(String text) {
         Map<String, List<String>> options = new HashMap<>();
-        for (String option : text.split(",", -1)) {
-            String[] pair = option.strip().split("=", 2);
+        for (String option : text.strip().split("\\s*[,\\r\\n]\\s*", -1)) {
+            String[] pair = Spaces.strip(option).split("=", 2);
+            require(
+                    !TWO_OPTIONS.matcher(Spaces.strip(option)).matches(),
+                    "\"" + option + "\" has several options; separate options with , and issuers with ;");
             require(
                     pair.length == 2 && NAMES.contains(pair[0]),
                     "the option \"" + option + "\" is not valid; write NAME=VALUE with one of the names " + NAMES);

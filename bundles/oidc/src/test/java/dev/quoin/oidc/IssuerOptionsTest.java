@@ -28,6 +28,14 @@ class IssuerOptionsTest {
         assertThat(IssuerOptions.parse("")).isEmpty();
     }
 
+    @Test
+    void aLineBreakEndsAnOptionButASpaceMayBelongToAGroup() {
+        assertThat(IssuerOptions.parse("url=https://a\naudience=a,\n\u00a0claim=email\n"))
+                .isEqualTo(IssuerOptions.parse("url=https://a,audience=a,claim=email"));
+        assertThat(IssuerOptions.parse("url=https://a,audience=a,group=my group=ops,group=cn=a group=ops"))
+                .hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             url=https://a.example                                                 | needs url and audience
@@ -43,6 +51,9 @@ class IssuerOptionsTest {
             url=https://a.example,audience=a,system-cas=false                     | together with a ca-file
             url=https://a.example,audience=a,ca-file=c,system-cas=yes             | must be true
             url=https://a.example,audience=a,trusted-audience=                    | needs a value
+            url=https://a,audience=a url=https://b,audience=b                     | has several options
+            url=https://a,audience=a,prefix=a: require=hd=example.com             | has several options
+            url=https://a,audience=a,group=sre=ops group=dev=reader               | has several options
             url=http://a.example,audience=etcd                                    | neither an https URL
             url=http://127.0.0.1.example,audience=etcd                            | neither an https URL
             url=https://a.example,audience=etcd,jwks-url=file:///keys             | neither an https URL

@@ -58,7 +58,7 @@ public final class FeatureList {
         try {
             String text = ConfigurationFiles.plainSpaces(ConfigurationFiles.text(home.resolve(CHOICE_FILE)));
             for (String line : text.lines().toList()) {
-                content.append(line.strip().startsWith("#") ? "" : line).append(' ');
+                content.append(line.replaceFirst("#.*", "")).append(' ');
             }
         } catch (IOException e) {
             throw new Refusal(

@@ -81,7 +81,7 @@ class FeatureFileTest {
     @Test
     void takesTheVariableBeforeTheFile() throws IOException, Refusal {
         Files.createDirectories(directory.resolve("etc"));
-        Files.writeString(directory.resolve("etc/features.cfg"), "# a comment\na, b\nc\n");
+        Files.writeString(directory.resolve("etc/features.cfg"), "# a comment\na, b # note\nc#d\n");
         assertThat(FeatureList.chosen(directory, "")).containsExactly("a", "b", "c");
         assertThat(FeatureList.chosen(directory, "d e")).containsExactly("d", "e");
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {

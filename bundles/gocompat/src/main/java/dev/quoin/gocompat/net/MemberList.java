@@ -2,6 +2,7 @@ package dev.quoin.gocompat.net;
 
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.flags.Spaces;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,16 +26,16 @@ public record MemberList(Map<String, String> peerUrls) {
     public static MemberList parse(String text) throws FlagValueException {
         Map<String, String> urls = new TreeMap<>();
         for (String element : text.split(",", -1)) {
-            if (element.isBlank()) {
+            if (Spaces.strip(element).isEmpty()) {
                 continue;
             }
             int equals = element.indexOf('=');
-            String name = element.substring(0, Math.max(equals, 0)).strip();
+            String name = Spaces.strip(element.substring(0, Math.max(equals, 0)));
             if (name.isEmpty()) {
                 throw new FlagValueException(
                         "expected name=peerURL, as in a=http://10.0.0.1:2380, but got " + Quoted.text(element));
             }
-            String url = reachable(EtcdUrls.one(element.substring(equals + 1)));
+            String url = reachable(EtcdUrls.one(Spaces.strip(element.substring(equals + 1))));
             if (urls.containsKey(name) || urls.containsValue(url)) {
                 throw new FlagValueException("each name and each URL may be listed only once: " + Quoted.text(element));
             }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemberListTest {
     @Test
     void orderAndWhiteSpaceDoNotMatter() throws Exception {
-        assertThat(MemberList.parse(" b = HTTP://b:2380 ,\n a=https://[::1]:2380,")
+        assertThat(MemberList.parse(" b = HTTP://b:2380\u00a0,\n\u00a0a\u200b=https://[::1]:2380,\u00a0")
                         .peerUrls())
                 .containsExactly(Map.entry("a", "https://[::1]:2380"), Map.entry("b", "http://b:2380"));
     }

@@ -1,5 +1,6 @@
 package dev.quoin.exam;
 
+import dev.quoin.gocompat.flags.Spaces;
 import dev.quoin.gocompat.karaf.FeatureFile;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.gocompat.karaf.FeatureFile.Feature;
@@ -86,9 +87,8 @@ public final class Distribution {
     List<String> defaultFeatures() {
         try {
             return Files.readAllLines(home.resolve("etc/features.cfg")).stream()
-                    .map(line -> line.replace("\uFEFF", "").strip())
-                    .filter(line -> !line.startsWith("#"))
-                    .flatMap(line -> Stream.of(line.split("[,\\s]+", -1)))
+                    .map(line -> line.replaceFirst("#.*", ""))
+                    .flatMap(line -> Stream.of(line.split(",|" + Spaces.ANY, -1)))
                     .filter(name -> !name.isEmpty())
                     .toList();
         } catch (IOException e) {
