@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -55,23 +56,40 @@ public final class MemberBuilder {
     }
 
     /**
-     * Sets the URLs on which the member listens for clients, and which it advertises. To listen on other addresses, as is
-     * necessary with a host name, add the flag {@code --listen-client-urls} afterwards.
+     * Sets the URLs on which the member listens for clients, and which it advertises. For a URL with a host name, it listens
+     * on all interfaces. To listen on other addresses, add the flag {@code --listen-client-urls} afterwards.
      */
     @CanIgnoreReturnValue
     public MemberBuilder clientUrls(String... urls) {
         String list = advertised(urls);
-        return flags("--listen-client-urls=" + list, "--advertise-client-urls=" + list);
+        return flags("--listen-client-urls=" + bindable(list), "--advertise-client-urls=" + list);
     }
 
     /**
-     * Sets the URLs on which the member listens for other members, and which it advertises. To listen on other addresses, as is
-     * necessary with a host name, add the flag {@code --listen-peer-urls} afterwards.
+     * Sets the URLs on which the member listens for other members, and which it advertises. For a URL with a host name, it listens
+     * on all interfaces. To listen on other addresses, add the flag {@code --listen-peer-urls} afterwards.
      */
     @CanIgnoreReturnValue
     public MemberBuilder peerUrls(String... urls) {
         String list = advertised(urls);
-        return flags("--listen-peer-urls=" + list, "--initial-advertise-peer-urls=" + list);
+        return flags("--listen-peer-urls=" + bindable(list), "--initial-advertise-peer-urls=" + list);
+    }
+
+    /** A host name may resolve only later, or to a translated address, so its port is opened on all interfaces, as with {@link #members}. */
+    private static String bindable(String list) {
+        List<String> urls = Stream.of(list.split(",", -1)).map(String::strip).toList();
+        List<String> opened = urls.stream()
+                .filter(url -> url.matches("(?i)https?://(?!localhost:|[\\d.]*:)[^\\[/:]+:\\d+"))
+                .map(MemberBuilder::onAllInterfaces)
+                .toList();
+        return urls.stream()
+                .map(url -> opened.contains(onAllInterfaces(url)) ? onAllInterfaces(url) : url)
+                .distinct()
+                .collect(Collectors.joining(","));
+    }
+
+    private static String onAllInterfaces(String url) {
+        return url.replaceFirst("://.*:", "://0.0.0.0:");
     }
 
     private static String advertised(String... urls) {

@@ -34,6 +34,18 @@ class MemberBuilderTest {
     }
 
     @Test
+    void thePortOfAHostNameIsOpenedOnAllInterfaces() {
+        assertThat(EmbeddedMember.builder()
+                        .peerUrls("https://a.example:2")
+                        .clientUrls("http://a.example:1", "http://127.0.0.1:1", "http://localhost:3", "http://[::1]:4")
+                        .effectiveFlags())
+                .contains(
+                        "--listen-peer-urls=https://0.0.0.0:2",
+                        "--initial-advertise-peer-urls=https://a.example:2",
+                        "--listen-client-urls=http://0.0.0.0:1,http://localhost:3,http://[::1]:4");
+    }
+
+    @Test
     void aLoneMemberNeedsNoNameToChangeItsPeerUrls() {
         MemberBuilder builder = EmbeddedMember.builder().peerUrls("http://127.0.0.1:1", "http://127.0.0.1:2");
         assertThat(builder.effectiveFlags())
