@@ -24,6 +24,7 @@ final class EffectiveSettings implements SettingsCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(EffectiveSettings.class);
     private static final int SHOWN_MAX = 20;
+    private static final String CERT_AUTH = "client-cert-auth";
 
     /** The effective configurations, by the PIDs that users write. */
     interface Store {
@@ -38,6 +39,7 @@ final class EffectiveSettings implements SettingsCheck {
     private final Store store;
     private final Map<String, List<String>> problems = new ConcurrentSkipListMap<>();
     private @Nullable Schema schema;
+    private @Nullable Map<String, Object> givenToMember;
 
     EffectiveSettings(Store store) {
         this.store = store;
@@ -50,9 +52,22 @@ final class EffectiveSettings implements SettingsCheck {
 
     /** Takes what a user has written; null if the configuration does not exist. */
     synchronized void updated(String pid, @Nullable Map<String, Object> given) {
+        if (pid.equals(Schema.MEMBER)) {
+            givenToMember = given;
+        }
+        update(pid, given);
+        if (pid.equals(Schema.ENDPOINT)
+                && given != null
+                && givenToMember != null
+                && !givenToMember.containsKey(CERT_AUTH)) {
+            update(Schema.MEMBER, givenToMember);
+        }
+    }
+
+    private void update(String pid, @Nullable Map<String, Object> given) {
         List<String> found;
         try {
-            found = apply(pid, given);
+            found = apply(pid, given != null && pid.equals(Schema.MEMBER) ? withCertAuth(given) : given);
         } catch (IOException e) {
             found = List.of("cannot store the configuration: " + e);
         }
@@ -69,6 +84,17 @@ final class EffectiveSettings implements SettingsCheck {
             }
         }
         problems.put(pid, lines);
+    }
+
+    /** The listeners ask for certificates and the member takes users from them. One key says both, unless the member has its own. */
+    private Map<String, Object> withCertAuth(Map<String, Object> member) throws IOException {
+        Map<String, Object> endpoint = member.containsKey(CERT_AUTH) ? null : store.read(Schema.ENDPOINT);
+        if (endpoint == null || !Objects.equals(endpoint.get(CERT_AUTH), true)) {
+            return member;
+        }
+        Map<String, Object> completed = new TreeMap<>(member);
+        completed.put(CERT_AUTH, true);
+        return completed;
     }
 
     private List<String> apply(String pid, @Nullable Map<String, Object> given) throws IOException {

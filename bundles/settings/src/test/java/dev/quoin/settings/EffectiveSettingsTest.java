@@ -70,6 +70,24 @@ final class EffectiveSettingsTest implements EffectiveSettings.Store {
     }
 
     @Test
+    void theMemberFollowsClientCertAuthOfTheListenersUnlessItHasItsOwn() {
+        settings.updated(PID, Map.of("name", "a"));
+        settings.updated(Schema.ENDPOINT, Map.of("client-cert-auth", "true"));
+        assertThat(stored.get(PID)).isEqualTo(Map.of("name", "a", "client-cert-auth", true));
+
+        int before = writes;
+        new EffectiveSettings(this).updated(PID, Map.of("name", "a"));
+        assertThat(writes).as("after a restart").isEqualTo(before);
+
+        settings.updated(Schema.ENDPOINT, Map.of("client-cert-auth", "false"));
+        assertThat(stored.get(PID)).isEqualTo(Map.of("name", "a"));
+
+        settings.updated(PID, Map.of("client-cert-auth", "false"));
+        settings.updated(Schema.ENDPOINT, Map.of("client-cert-auth", "true"));
+        assertThat(stored.get(PID)).isEqualTo(Map.of("client-cert-auth", false));
+    }
+
+    @Test
     void listsAtMostTwentyProblemsOfAConfiguration() {
         Map<String, Object> given = new HashMap<>();
         for (int i = 0; i < 100; i++) {
