@@ -61,6 +61,9 @@ final class V3Registry implements Registry {
         } else if (!user.isEmpty()) {
             builder.credentials(user, password);
         }
+        if (!settings.get("discovery-auth-token").isEmpty()) {
+            builder.token(settings.get("discovery-auth-token"));
+        }
         try {
             secure(builder, settings);
             return new V3Registry(builder.build(), settings.get("discovery-token"));
@@ -74,12 +77,15 @@ final class V3Registry implements Registry {
         Path cert = file(settings, "discovery-cert");
         Path key = file(settings, "discovery-key");
         boolean skipVerify = settings.get("discovery-insecure-skip-tls-verify").equals("true");
+        String serverName = settings.get("discovery-server-name");
         if (ca != null
+                || !serverName.isEmpty()
                 || cert != null
                 || key != null
                 || skipVerify
                 || settings.get("discovery-insecure-transport").equals("false")) {
-            builder.tls(ClientTls.fromFiles(ca, cert, key, skipVerify));
+            ClientTls tls = ClientTls.fromFiles(ca, cert, key, skipVerify);
+            builder.tls(serverName.isEmpty() ? tls : tls.withServerName(serverName));
         }
     }
 

@@ -46,6 +46,8 @@ package dev.quoin.endpoint;
 
     String client$_$crl$_$file() default "";
 
+    String[] client$_$cert$_$allowed$_$cn() default {};
+
     String[] client$_$cert$_$allowed$_$hostname() default {};
 
     boolean auto$_$tls() default false;

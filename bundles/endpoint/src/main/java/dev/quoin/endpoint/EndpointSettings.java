@@ -57,7 +57,7 @@ record EndpointSettings(
                         Path.of(config.trusted$_$ca$_$file()),
                         config.client$_$cert$_$auth(),
                         Path.of(config.client$_$crl$_$file()),
-                        List.of(),
+                        list(config.client$_$cert$_$allowed$_$cn()),
                         list(config.client$_$cert$_$allowed$_$hostname()),
                         false,
                         suites,

@@ -202,6 +202,18 @@ final class EndpointTlsTest {
     }
 
     @Test
+    void refusesAClientWithAnotherCommonName() throws Exception {
+        flags.put("trusted-ca-file", authority.certificate().toString());
+        flags.put("client-cert-allowed-cn", "good");
+        authority.issue("good", "good", "127.0.0.1");
+        authority.issue("bad", "bad", "127.0.0.1");
+        try (Running endpoint = open()) {
+            assertThat(check(endpoint, "good")).isEqualTo(ServingStatus.SERVING);
+            assertRejected(WRONG_NAME, () -> check(endpoint, "bad"));
+        }
+    }
+
+    @Test
     void refusesAnotherHostName() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
         flags.put("client-cert-allowed-hostname", "*.example,one.test");

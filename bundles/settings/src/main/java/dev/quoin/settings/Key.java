@@ -2,12 +2,13 @@ package dev.quoin.settings;
 
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
+import dev.quoin.gocompat.flags.Spaces;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.settings.flags.Kind;
-import java.util.Arrays;
+import dev.quoin.settings.flags.ListSyntax;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
  * A key of a configuration. It takes its flag's spellings, and those that configuration files have always taken.
@@ -32,17 +33,17 @@ record Key(String property, Kind kind, List<String> choices, boolean millis) {
 
     /** A {@link String}, {@link Long}, {@link Boolean} or {@link List}. */
     Object parse(String text) throws FlagValueException {
-        String value = text.strip();
         try {
+            Optional<ListSyntax> list = ListSyntax.of(property, kind);
+            String value = list.isPresent() ? String.join(",", list.get().split(text)) : Spaces.strip(text);
             return switch (kind) {
-                case STRING, BOOLS -> text;
+                case STRING, BOOLS -> list.isPresent() ? value : text;
                 case BOOL -> value.matches("(?i)true|false") ? Boolean.valueOf(value) : kind.parse(value, choices);
                 case UINT, UINT32, INT, DURATION -> number(value);
                 // This configuration does not know the level, and 3.3 takes any origin.
                 case ORIGINS -> EtcdUrls.anyOrigins(value);
-                case URLS, STRINGS, NAMES -> kind.parse(elements(value), choices);
+                case URLS, STRINGS, NAMES, GATES -> kind.parse(value, choices);
                 case CHOICE -> kind.parse(value.toLowerCase(Locale.ROOT), choices);
-                case GATES -> kind.parse(value, choices);
             };
         } catch (FlagValueException e) {
             throw new FlagValueException(expected(e));
@@ -57,13 +58,6 @@ record Key(String property, Kind kind, List<String> choices, boolean millis) {
         }
         boolean duration = kind == Kind.DURATION || (millis && value.matches(".*[smh]"));
         return plain.parse(duration ? Long.toString(GoDuration.millis(value)) : value, choices);
-    }
-
-    private static String elements(String list) {
-        return Arrays.stream(list.split(",", -1))
-                .map(String::strip)
-                .filter(element -> !element.isEmpty())
-                .collect(Collectors.joining(","));
     }
 
     /** Go's own reason for most kinds is "parse error". */

@@ -38,6 +38,20 @@ final class CheckedConfigurationTest {
                 .contains("lists only a");
     }
 
+    @Test
+    void anElementOfAListDoesNotAbsorbItsNeighbour() {
+        assertThat(check(
+                                "member",
+                                Map.of(
+                                        "required-filters",
+                                        "a b,\u00a0c",
+                                        "initial-cluster",
+                                        "a=http://a:1, b=http://b:1"))
+                        .values())
+                .containsEntry("required-filters", new String[] {"a", "b", "c"})
+                .containsEntry("initial-cluster", "a=http://a:1,b=http://b:1");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             member        | backend-batch-interval    | 100ms      | 100
@@ -78,6 +92,7 @@ final class CheckedConfigurationTest {
             member        | quota-backend-byte        | 1                      | did you mean quota-backend-bytes?
             member        | heartbeat.interval        | 1                      | did you mean heartbeat-interval?
             member        | ETCD_DATA_DIR             | d                      | did you mean data-dir?
+            member        | required-filters          | first # note           | put the comment on a line
             member        | colour                    | blue                   | unknown key
             member        | listen-client-urls        | http://localhost:1     | belongs in dev.quoin.endpoint
             member        | config-file               | etcd.yaml              | only bin/etcd

@@ -1,8 +1,6 @@
 package dev.quoin.launcher.flags;
 
 import dev.quoin.gocompat.flags.FlagValueException;
-import dev.quoin.gocompat.flags.GoDuration;
-import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Flag;
@@ -20,27 +18,36 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * A configuration file, YAML or JSON, with etcd's keys in any letter case: a flag's name, or two names with a dot
- * between for those that are nested. Durations are nanoseconds. Where text is expected, any scalar is taken literally.
+ * A configuration file, YAML or JSON, with etcd's keys in any letter case: a flag's name, or names with dots between for those
+ * that are nested. {@link YamlValue} reads the values.
  */
 final class ConfigFile {
+    /** Something in the file that has no effect, or probably another one than its writer meant. */
+    record Warning(String message, String key) {}
+
     private static final int BYTES_MAX = 1 << 20;
-    private static final String UNMARSHAL = "error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ";
+    private static final BigDecimal NANOS_PER_MILLI = BigDecimal.valueOf(1_000_000);
+
+    /** The keys of etcd for which there is no flag. */
+    private static final Set<String> WITHOUT_EFFECT = Set.of(
+            "client-transport-security.skip-client-san-verification",
+            "discovery-config.client.max-recv-bytes",
+            "discovery-config.client.max-request-bytes",
+            "grpc-additional-server-options");
 
     private final Path path;
     private final Settings settings;
     private final Map<String, Flag> flags = new HashMap<>();
-    private final List<String> unknown = new ArrayList<>();
+    private final List<Warning> warnings = new ArrayList<>();
 
     ConfigFile(Path path, Settings settings) {
         this.path = path;
@@ -49,25 +56,33 @@ final class ConfigFile {
             if (!flag.key().isEmpty()) {
                 flags.put(flag.key().toLowerCase(Locale.ROOT), flag);
             }
+            if (flag.key().startsWith("discovery-config.")) {
+                // The keys of Quoin 1.0 to 1.3.
+                flags.put("discovery-config." + flag.name(), flag);
+            }
         }
+        // These fields of etcd's have no JSON tag, so it reads them by their names in Go.
+        flags.put("clienttlsinfo.crlfile", settings.table().get("client-crl-file"));
+        flags.put("peertlsinfo.crlfile", settings.table().get("peer-crl-file"));
     }
 
-    /** Reads the file into the settings, and returns its unknown keys. */
-    List<String> read() throws Refusal {
+    /** Reads the file into the settings, which must have no explicit values. */
+    List<Warning> read() throws Refusal {
         try {
             Node root = YamlDocument.parse(bytes());
             if (root instanceof MappingNode mapping) {
                 read(mapping, "");
-            } else if (root != null && !isNull(root)) {
-                throw new Refusal(
-                        Form.VERIFY,
-                        UNMARSHAL + typeOf(root) + " into Go value of type embed.configYAML: " + path
-                                + " must be a YAML mapping, with lines such as \"name: m1\"");
+            } else if (root != null && !YamlScalar.isNull(root)) {
+                throw invalid("file", root, "expected a YAML mapping, with lines such as \"name: m1\"");
             }
-            return unknown;
         } catch (YAMLException e) {
             throw new Refusal(Form.VERIFY, "error converting YAML to JSON: yaml: " + reason(e));
         }
+        if (settings.number("self-signed-cert-validity") == 0) {
+            // In etcd's file, and only there, 0 stands for the default.
+            settings.forget("self-signed-cert-validity");
+        }
+        return warnings;
     }
 
     /** Without the excerpt of the file that SnakeYAML adds: it may hold a password. */
@@ -96,123 +111,79 @@ final class ConfigFile {
 
     /** Reads in sorted key order, as etcd does, so that of two spellings of a key the lower-case one wins. */
     private void read(MappingNode mapping, String prefix) throws Refusal {
+        YamlDocument.repeatedKeys(mapping).forEach(key -> warnOfRepetition(prefix + key));
         for (Map.Entry<String, Node> entry : new TreeMap<>(YamlDocument.entries(mapping)).entrySet()) {
             String key = prefix + entry.getKey().toLowerCase(Locale.ROOT);
             Flag flag = entry.getKey().contains(".") ? null : flags.get(key);
             Node value = entry.getValue();
-            if (isNull(value)) {
+            if (YamlScalar.isNull(value)) {
                 continue;
             }
             if (flag != null) {
-                give(flag, value);
+                give(flag, key, value);
             } else if (flags.keySet().stream().noneMatch(known -> known.startsWith(key + "."))) {
-                unknown.add(prefix + entry.getKey());
+                warnings.add(new Warning(whyIgnored(key), prefix + entry.getKey()));
             } else if (value instanceof MappingNode nested) {
                 read(nested, key + ".");
             } else {
-                throw mismatch(key, typeOf(value), "struct");
+                throw invalid(key, value, "expected a mapping: indented lines of the form \"key: value\"");
             }
         }
     }
 
-    private void give(Flag flag, Node value) throws Refusal {
+    private String whyIgnored(String key) {
+        if (WITHOUT_EFFECT.contains(key)) {
+            return "key in the configuration file is not acted on by Quoin, ignoring";
+        }
+        Flag meant = flags.getOrDefault(key, settings.table().find(key));
+        return "unknown key in the configuration file, ignoring"
+                + (meant == null || meant.key().isEmpty() ? "" : "; write " + nested(meant.key()));
+    }
+
+    /** Returns {@code a: {b: VALUE}} for {@code a.b}. */
+    private static String nested(String key) {
+        String[] parts = key.split("\\.", 2);
+        return parts[0] + ": " + (parts.length == 1 ? "VALUE" : "{" + nested(parts[1]) + "}");
+    }
+
+    private void give(Flag flag, String key, Node node) throws Refusal {
+        Object value;
         try {
-            Object converted = converted(flag, value);
-            if (converted != null) {
-                settings.give(flag, converted);
-            }
+            value = new YamlValue(flag, settings).read(node);
         } catch (FlagValueException e) {
-            // etcd reads these two without its usual error path.
-            boolean list = flag.kind() == Kind.URLS || flag.kind() == Kind.ORIGINS;
-            String name = flag.name().equals("initial-cluster-state") ? "clusterState" : flag.name();
-            throw list
-                    ? new Refusal(Form.RAW, "unexpected error setting up " + name + ": " + e.getMessage())
-                    : new Refusal(
-                            Form.VERIFY,
-                            "unexpected " + name + " " + Quoted.text(text(flag, value))
-                                    + (flag.kind() == Kind.GATES ? ": " + e.getMessage() : ""));
+            // etcd reads URLs without its usual error path.
+            throw flag.kind() == Kind.URLS || flag.kind() == Kind.ORIGINS
+                    ? new Refusal(Form.RAW, "unexpected error setting up " + key + ": " + e.getMessage())
+                    : invalid(key, node, String.valueOf(e.getMessage()));
         }
+        if (value == null) {
+            return;
+        }
+        if (settings.isExplicit(flag.name())) {
+            warnOfRepetition(key);
+        }
+        if (flag.kind() == Kind.DURATION && isBelowAMillisecond(node)) {
+            warnings.add(new Warning(
+                    "a duration without a unit is in nanoseconds in the configuration file; add a unit, as in 5s",
+                    key));
+        }
+        settings.give(flag, value);
     }
 
-    /** Returns null if the value leaves the default in force. */
-    private @Nullable Object converted(Flag flag, Node node) throws FlagValueException, Refusal {
-        Object value = node instanceof ScalarNode scalar ? YamlScalar.value(scalar) : node;
-        return switch (flag.kind()) {
-            case STRING, BOOLS -> flag.parse(text(flag, node));
-            case URLS, ORIGINS, CHOICE, GATES ->
-                text(flag, node).isEmpty() ? null : settings.parse(flag, text(flag, node));
-            case BOOL -> {
-                if (!(value instanceof Boolean)) {
-                    throw mismatch(flag.key(), typeOf(node), "bool");
-                }
-                yield value;
-            }
-            case UINT, UINT32, INT, DURATION -> number(flag, node, value);
-            case STRINGS, NAMES -> list(flag, node);
-        };
+    private static boolean isBelowAMillisecond(Node node) {
+        return node instanceof ScalarNode scalar
+                && YamlScalar.value(scalar) instanceof BigDecimal nanos
+                && nanos.signum() > 0
+                && nanos.compareTo(NANOS_PER_MILLI) < 0;
     }
 
-    private static @Nullable Object list(Flag flag, Node node) throws FlagValueException, Refusal {
-        if (node instanceof SequenceNode sequence) {
-            List<String> elements = new ArrayList<>();
-            for (Node element : sequence.getValue()) {
-                elements.add(isNull(element) ? "" : text(flag, element));
-            }
-            return elements.isEmpty() ? null : elements;
-        }
-        // The lists that may be separated by commas in files too.
-        if (!List.of("host-whitelist", "members").contains(flag.name())) {
-            throw mismatch(flag.key(), typeOf(node), "[]string");
-        }
-        return text(flag, node).isEmpty() ? null : flag.parse(text(flag, node));
+    private void warnOfRepetition(String key) {
+        warnings.add(new Warning("the configuration file has a setting twice, ignoring one of its values", key));
     }
 
-    private static String text(Flag flag, Node node) throws Refusal {
-        if (node instanceof ScalarNode scalar) {
-            return scalar.getValue();
-        }
-        throw mismatch(flag.key(), typeOf(node), "string");
-    }
-
-    private static Object number(Flag flag, Node node, @Nullable Object value) throws Refusal {
-        String type =
-                switch (flag.kind()) {
-                    case INT -> "int64";
-                    case UINT32 -> "uint32";
-                    case DURATION -> "time.Duration";
-                    default -> "uint";
-                };
-        if (!(value instanceof BigDecimal number)) {
-            throw mismatch(flag.key(), typeOf(node), type);
-        }
-        try {
-            return flag.kind() == Kind.DURATION
-                    ? (Object) GoDuration.millisOfNanos(BigDecimal.valueOf(number.longValueExact()))
-                    : flag.parse(number.toBigIntegerExact().toString());
-        } catch (FlagValueException | ArithmeticException e) {
-            throw mismatch(flag.key(), "number " + text(flag, node), type);
-        }
-    }
-
-    private static boolean isNull(Node node) {
-        return node instanceof ScalarNode scalar && YamlScalar.value(scalar) == null;
-    }
-
-    private static String typeOf(Node node) {
-        if (node instanceof ScalarNode scalar) {
-            Object value = YamlScalar.value(scalar);
-            return value instanceof Boolean ? "bool" : value instanceof BigDecimal ? "number" : "string";
-        }
-        if (node instanceof MappingNode mapping) {
-            // Refuses an unexpanded {{template}} by its name.
-            YamlDocument.entries(mapping);
-            return "object";
-        }
-        return "array";
-    }
-
-    private static Refusal mismatch(String key, String found, String type) {
+    private Refusal invalid(String what, Node node, String reason) {
         return new Refusal(
-                Form.VERIFY, UNMARSHAL + found + " into Go struct field configYAML." + key + " of type " + type);
+                Form.VERIFY,
+                path + ", line " + (node.getStartMark().getLine() + 1) + ": invalid " + what + ": " + reason);
     }
 }

@@ -114,8 +114,8 @@ public final class Launch {
         for (String name : List.copyOf(settings.explicit())) {
             settings.forget(name);
         }
-        for (String key : new ConfigFile(Path.of(file), settings).read()) {
-            log.write(LogLevel.WARN, "unknown key in the configuration file, ignoring", "key", key);
+        for (ConfigFile.Warning warning : new ConfigFile(Path.of(file), settings).read()) {
+            log.write(LogLevel.WARN, warning.message(), "key", warning.key());
         }
         settings.replace("config-file", file);
         return true;

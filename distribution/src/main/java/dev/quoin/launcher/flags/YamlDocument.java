@@ -7,10 +7,14 @@ import java.nio.charset.Charset;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
@@ -31,12 +35,14 @@ import org.yaml.snakeyaml.scanner.ScannerException;
 final class YamlDocument {
     private static final int MERGE_DEPTH_MAX = 16;
     private static final int TAB_RUNS_MAX = 5_000;
+    /** A line's indentation, and its key with the blanks after it. */
+    private static final Pattern LINE_START = Pattern.compile("(?m)^[\\h-]*+(?:[\\w.\"-]++:\\h*+)?");
 
     private YamlDocument() {}
 
     /** The root node, or null for a file without a document. Throws {@link YAMLException} where it is no YAML. */
     static @Nullable Node parse(byte[] bytes) {
-        StringBuilder text = new StringBuilder(decode(bytes));
+        StringBuilder text = new StringBuilder(withPlainSpaces(decode(bytes)));
         List<ScannerException> indentingTabs = new ArrayList<>();
         for (int runs = 0; ; runs++) {
             try {
@@ -60,6 +66,20 @@ final class YamlDocument {
         Map<String, Node> entries = new LinkedHashMap<>();
         addEntries(mapping, entries, 0);
         return entries;
+    }
+
+    /** The keys that a mapping itself has more than once. */
+    static Set<String> repeatedKeys(MappingNode mapping) {
+        Set<String> seen = new HashSet<>();
+        Set<String> repeated = new TreeSet<>();
+        for (NodeTuple entry : mapping.getValue()) {
+            if (entry.getKeyNode() instanceof ScalarNode key
+                    && !key.getTag().equals(Tag.MERGE)
+                    && !seen.add(key.getValue())) {
+                repeated.add(key.getValue());
+            }
+        }
+        return repeated;
     }
 
     private static void addEntries(Node node, Map<String, Node> entries, int depth) {
@@ -119,6 +139,11 @@ final class YamlDocument {
             return;
         }
         throw tab;
+    }
+
+    /** Text from a web page has no-break spaces, which YAML would take for part of a key. */
+    private static String withPlainSpaces(String text) {
+        return LINE_START.matcher(text).replaceAll(start -> start.group().replaceAll("[\\h&&[^\\t]]", " "));
     }
 
     private static String decode(byte[] bytes) {

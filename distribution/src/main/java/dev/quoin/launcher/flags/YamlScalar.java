@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
@@ -22,6 +23,10 @@ final class YamlScalar {
     private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)(e[-+]?[0-9]{1,3})?");
 
     private YamlScalar() {}
+
+    static boolean isNull(Node node) {
+        return node instanceof ScalarNode scalar && value(scalar) == null;
+    }
 
     /** Null, a {@link Boolean}, a {@link BigDecimal} or a {@link String}. */
     static @Nullable Object value(ScalarNode node) {

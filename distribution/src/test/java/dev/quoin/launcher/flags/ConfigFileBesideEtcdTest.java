@@ -18,14 +18,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The real etcd reads the same files. Each has an election timeout that is too long, so both programs end before they listen,
- * and their message shows the number that they have read.
+ * and their message shows the number that they have read. {@link ConfigFileTest} has the spellings that only Quoin takes.
  */
 @Tag("ci")
 class ConfigFileBesideEtcdTest {
     private static final String KEY = "election-timeout";
     private static final String LINE = KEY + ": 60000\n";
-    private static final Pattern OUTCOME = Pattern.compile(
-            "election-timeout\\[\\d+ms\\] is too long|cannot unmarshal [a-z]+|error converting YAML to JSON");
+    private static final Pattern OUTCOME =
+            Pattern.compile("election-timeout\\[\\d+ms\\] is too long|error converting YAML to JSON");
+    private static final Pattern WRONG_TYPE = Pattern.compile("cannot unmarshal|line \\d+: invalid [a-z.-]+: expected");
 
     @TempDir
     Path directory;
@@ -44,7 +45,6 @@ class ConfigFileBesideEtcdTest {
                         "0o165140",
                         "0b1110101001100000",
                         "080000",
-                        "'60000'",
                         "-60000",
                         "1000:00",
                         "2031-03-09",
@@ -74,9 +74,8 @@ class ConfigFileBesideEtcdTest {
                 LINE + "client-transport-security:\n\tauto-tls: true\n",
                 LINE + "client-transport-security: none\n",
                 LINE + "client-transport-security:\n",
-                LINE + "Client-Transport-Security: {Auto-TLS: 1}\n",
+                LINE + "Client-Transport-Security: {Auto-TLS: 2}\n",
                 LINE + "pre-vote: y\nstrict-reconfig-check: OFF\n",
-                LINE + "pre-vote: 'true'\n",
                 LINE + "pre-vote: tRUE\n",
                 LINE + "name: 🙂\ndata-dir:\td\n",
                 LINE + "log-outputs: [[stderr]]\n",
@@ -109,6 +108,9 @@ class ConfigFileBesideEtcdTest {
     }
 
     private static String outcome(String log) {
+        if (WRONG_TYPE.matcher(log).find()) {
+            return "a value of the wrong type";
+        }
         Matcher outcome = OUTCOME.matcher(log);
         assertThat(outcome.find()).as(log).isTrue();
         return outcome.group();

@@ -77,24 +77,129 @@ class ConfigFileTest {
                 .containsExactly("http://localhost:2379");
     }
 
-    /** The answers are those of etcd 3.4.23, but for YAML's own words. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "heartbeat-interval: x | error unmarshaling JSON: while decoding JSON: json: cannot unmarshal string into"
-                        + " Go struct field configYAML.heartbeat-interval of type uint",
-                "log-outputs: stderr | error unmarshaling JSON: while decoding JSON: json: cannot unmarshal string into Go"
-                        + " struct field configYAML.log-outputs of type []string",
-                "grpc-keepalive-min-time: 5s | error unmarshaling JSON: while decoding JSON: json: cannot unmarshal string"
-                        + " into Go struct field configYAML.grpc-keepalive-min-time of type time.Duration",
-                "initial-cluster-state: foo | unexpected clusterState \"foo\"",
-                "a: [ | error converting YAML to JSON: yaml: "
-            })
-    void refusesWhatEtcdRefuses(String content, String reason) throws IOException {
-        Launched launched = read(content);
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            heartbeat-interval: 100ms           | line 1: invalid heartbeat-interval: expected a whole number
+            scrub-interval: 12 hours            | a duration such as 500ms, 5s or 12h
+            scrub-interval: '12'                | a duration such as 500ms, 5s or 12h
+            pre-vote: tRUE                      | true or false
+            initial-cluster-state: foo          | one of new, existing
+            name: [a, b]                        | expected text
+            log-outputs: [[stderr]]             | a list such as [first, second]
+            discovery-config: orchard           | expected a mapping
+            log-outputs: stderr~  /var/log/etcd | write a list such as [first, second]
+            join: >~  http://a:1 # old~         | put the comment on a line before the key
+            members: {a: http://a:2, a: http://b:2} | only once
+            a: [                                | error converting YAML to JSON: yaml:
+            """)
+    void showsTheRightFormOfWhatItRefuses(String content, String reason) throws IOException {
+        Launched launched = read(content.replace('~', '\n'));
         assertThat(launched.status()).isEqualTo(1);
-        assertThat(launched.log().get(1)).contains(reason.replace("\"", "\\\""));
+        assertThat(launched.log().get(1)).contains(reason);
+    }
+
+    /** In the files, {@code ~} is a line break, {@code ^} a no-break space, and {@code ¦} the mark of a literal block. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            scrub-interval: 12h                                  | scrub-interval=12h
+            scrub-interval: 43200000000000                       | scrub-interval=12h
+            election-timeout: '2000'                             | election-timeout=2000
+            pre-vote: 'true'                                     | pre-vote=true
+            early-election: 0                                    | early-election=false
+            compatibility-level: 3.5                             | compatibility-level=3.5
+            log-outputs: stderr                                  | log-outputs=stderr
+            log-output: [stderr]                                 | log-output=stderr
+            deploy-public-keys: my key.pub, other.pub            | deploy-public-keys=my key.pub,other.pub
+            deploy-public-keys: ¦~  my key.pub~  other.pub~      | deploy-public-keys=my key.pub,other.pub
+            required-filters: first~  second                     | required-filters=first,second
+            join: http://a:1                                     | join=http://a:1
+            join:~- http://a:1, http://b:1~- http://c:1^         | join=http://a:1,http://b:1,http://c:1
+            advertise-client-urls: [http://a:1, http://b:1]      | advertise-client-urls=http://a:1,http://b:1
+            advertise-client-urls: >~  http://a:1~  http://b:1~  | advertise-client-urls=http://a:1,http://b:1
+            advertise-client-urls: unix:///my dir/s              | advertise-client-urls=unix:///my dir/s
+            members:~  m: http://m:2~  b: http://b:2             | members=m=http://m:2,b=http://b:2
+            members:~^^m:^http://m:2~^^b: http://b:2             | members=m=http://m:2,b=http://b:2
+            members:~- m: http://m:2~- b=http://b:2              | members=m=http://m:2,b=http://b:2
+            members: m=http://m:2~  b=http://b:2                 | members=m=http://m:2,b=http://b:2
+            members: m=http://m:2,^my b=http://b:2               | members=m=http://m:2,my b=http://b:2
+            initial-cluster: b=http://b:2,~  m=http://m:2        | initial-cluster=b=http://b:2,m=http://m:2
+            initial-cluster: {m: http://m:2, b: [http://b:2, http://b:3]} | initial-cluster=m=http://m:2,b=http://b:2,b=http://b:3
+            feature-gates: {LeaseCheckpoint: true}               | feature-gates=LeaseCheckpoint=true
+            feature-gates: AllBeta=true~  AllAlpha=false         | feature-gates=AllBeta=true,AllAlpha=false
+            oidc-issuers:~- url=a,audience=x~- url: b~  audience: [y, z] | oidc-issuers=url=a,audience=x;url=b,audience=y,audience=z
+            client-transport-security: {allowed-cn: [a, b]}      | client-cert-allowed-cn=a,b
+            ClientTLSInfo: {CRLFile: revoked.crl}                | client-crl-file=revoked.crl
+            self-signed-cert-validity: 0                         | self-signed-cert-validity=1
+            """)
+    void aValueMeansWhatItsFlagMeans(String content, String flag) throws IOException {
+        String name = flag.substring(0, flag.indexOf('='));
+        Launched file = read("name: m\ninitial-advertise-peer-urls: http://m:2\n"
+                + content.replace('~', '\n').replace('^', '\u00a0').replace('¦', '|'));
+        Launched line = Launched.with(directory, "--name=m", "--initial-advertise-peer-urls=http://m:2", "--" + flag);
+        assertThat(file.settings().value(name)).isEqualTo(line.settings().value(name));
+    }
+
+    @Test
+    void anItemOfAListOfCommonNamesMayHaveAComma() throws IOException {
+        assertThat(read("peer-transport-security: {allowed-cn: ['Doe, Jo']}")
+                        .settings()
+                        .list("peer-cert-allowed-cn"))
+                .containsExactly("Doe, Jo");
+    }
+
+    /** The keys are the JSON tags of {@code v3discovery.DiscoveryConfig} and {@code clientv3.ConfigSpec} in etcd 3.7. */
+    @Test
+    void readsTheKeysOfV3Discovery() throws IOException {
+        Launched launched = read("""
+                discovery-config:
+                  token: orchard
+                  client:
+                    endpoints: [a:1, b:1]
+                    dial-timeout: 1000000000
+                    request-timeout: 2000000000
+                    keepalive-time: 3000000000
+                    keepalive-timeout: 4000000000
+                    secure: {cert: c, key: k, cacert: ca, server-name: s, insecure-transport: false, insecure-skip-tls-verify: true}
+                    auth: {username: u, password: p, token: t}
+                """);
+        assertThat(launched.log()).noneMatch(line -> line.contains("ignoring"));
+        assertThat(launched.configuration(Configurations.MEMBER))
+                .containsEntry("discovery-token", "orchard")
+                .containsEntry("discovery-endpoints", new String[] {"a:1", "b:1"})
+                .containsEntry("discovery-dial-timeout", 1000L)
+                .containsEntry("discovery-request-timeout", 2000L)
+                .containsEntry("discovery-keepalive-time", 3000L)
+                .containsEntry("discovery-keepalive-timeout", 4000L)
+                .containsEntry("discovery-cert", "c")
+                .containsEntry("discovery-key", "k")
+                .containsEntry("discovery-cacert", "ca")
+                .containsEntry("discovery-server-name", "s")
+                .containsEntry("discovery-insecure-transport", false)
+                .containsEntry("discovery-insecure-skip-tls-verify", true)
+                .containsEntry("discovery-user", "u")
+                .containsEntry("discovery-password", "p")
+                .containsEntry("discovery-auth-token", "t");
+    }
+
+    @Test
+    void readsTheDiscoveryKeysOfEarlierReleases() throws IOException {
+        assertThat(read("discovery-config: {discovery-token: orchard, discovery-endpoints: [a:1]}")
+                        .configuration(Configurations.MEMBER))
+                .containsEntry("discovery-token", "orchard")
+                .containsEntry("discovery-endpoints", new String[] {"a:1"});
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            discovery-token: orchard | write discovery-config: {token: VALUE}
+            {name: a, name: b}       | a setting twice
+            {name: a, Name: b}       | a setting twice
+            scrub-interval: 3600     | in nanoseconds
+            """)
+    void warnsOfWhatItsWriterHardlyMeant(String content, String warning) throws IOException {
+        Launched launched = read(content);
+        assertThat(launched.plan()).isPresent();
+        assertThat(launched.log()).anyMatch(line -> line.contains(warning));
     }
 
     @Test
