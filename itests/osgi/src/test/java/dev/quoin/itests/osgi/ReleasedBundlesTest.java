@@ -136,8 +136,9 @@ final class ReleasedBundlesTest {
                                 .map(jar -> "bundle install " + jar + "; ")
                                 .collect(Collectors.joining())
                         + "backend switch journal");
-                assertThat(ReleasedSources.files(home.resolve(data), "member/snap/backend/journal-\\d+/journal"))
-                        .isNotEmpty();
+                // The previous store may still be being deleted, so its directory cannot be walked.
+                assertThat(home.resolve(data).resolve("member/snap/backend"))
+                        .isDirectoryContaining(store -> Files.exists(store.resolve("journal")));
                 check(names, client, shell, port);
                 if (names.contains("com.example.apikeys")) {
                     assertThat(shell.run(etcdctl

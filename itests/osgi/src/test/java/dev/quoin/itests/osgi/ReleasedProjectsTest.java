@@ -124,17 +124,20 @@ final class ReleasedProjectsTest {
         }
     }
 
-    /** The Spring example of 1.2.0, whose first copy creates the cluster when it has none to join. */
+    /** The Spring example from 1.2.0 on, as a single copy: it has none to join, or is the only one on its list. */
     private static void runCounter(Path project) throws IOException {
         int port = Ports.free();
         String counter = "http://127.0.0.1:" + port + "/counter";
+        String peer = "http://127.0.0.1:" + Ports.free();
+        boolean listed = Files.readString(project.resolve("src/main/resources/application.properties"))
+                .contains("quoin.members=");
         try (Program copy = startCopy(
                 project,
                 "target/counter.jar",
                 "--server.port=" + port,
                 "--quoin.member.client-urls=http://127.0.0.1:" + Ports.free(),
-                "--quoin.member.peer-urls=http://127.0.0.1:" + Ports.free(),
-                "--quoin.member.join=")) {
+                "--quoin.member.peer-urls=" + peer,
+                listed ? "--quoin.members=copy1=" + peer : "--quoin.member.join=")) {
             copy.await("its counter", () -> Http.tryGet(counter).equals(Optional.of("0")));
             assertThat(Http.send("POST", counter, "").body()).isEqualTo("1");
             copy.stop();
