@@ -51,7 +51,7 @@ final class SelfPromotion {
                     .collect(Collectors.joining(" or "));
             obstacle = "only " + up.size() + " of " + voters.size() + " voting members connect to this one. Start "
                     + absent
-                    + ", and check that it can reach this member's peer URL; if it is gone for good, remove it, or take it out of --members";
+                    + ", and check that it can reach this member's --initial-advertise-peer-urls; if it is gone for good, remove it, or take it out of --members";
         } else if (steps % RETRY_STEPS == 0 && (attempt == null || attempt.isDone())) {
             attempt = ask.apply(
                     self,

@@ -150,7 +150,7 @@ class JoinTest extends ClusterFixture {
         Await.until(
                 "the warning",
                 () -> host.log().stream()
-                        .anyMatch(line -> line.contains("can reach its --initial-advertise-peer-urls")));
+                        .anyMatch(line -> line.contains("can reach this member's --initial-advertise-peer-urls")));
         assertThat(member.ready()).isNotDone();
         member.leave();
         assertThat(etcd.print("member", "list")).hasLineCount(1);
