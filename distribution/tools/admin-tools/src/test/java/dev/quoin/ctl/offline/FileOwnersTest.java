@@ -55,6 +55,31 @@ class FileOwnersTest {
         }
     }
 
+    @Test
+    void aLinkThatTakesThePlaceOfTheWalIsNotFollowed() throws IOException {
+        Path data = ofUser(Files.createDirectory(directory.resolve("data")));
+        Path member = ofUser(Files.createDirectory(data.resolve("member")));
+        Path wal = ofUser(Files.createDirectory(member.resolve("wal")));
+        Path elsewhere = ofUser(Files.createDirectory(directory.resolve("elsewhere")));
+        Path unrelated = Files.createFile(elsewhere.resolve("file"));
+        FileOwners owners = new FileOwners(data, wal);
+        Files.move(wal, member.resolve("wal.old"));
+        Files.createSymbolicLink(wal, elsewhere);
+        owners.restore();
+        assertThat(Files.getAttribute(unrelated, "unix:uid")).isEqualTo(0);
+    }
+
+    @Test
+    void aWalThatWasLinkedToAnotherDiskIsTheMembers() throws IOException {
+        Path data = ofUser(Files.createDirectory(directory.resolve("data")));
+        Path member = ofUser(Files.createDirectory(data.resolve("member")));
+        Path disk = ofUser(Files.createDirectory(directory.resolve("disk")));
+        FileOwners owners = new FileOwners(data, Files.createSymbolicLink(member.resolve("wal"), disk));
+        Path segment = Files.createFile(disk.resolve("0.wal"));
+        owners.restore();
+        assertThat(Files.getAttribute(segment, "unix:uid")).isEqualTo(USER);
+    }
+
     private static Path ofUser(Path path) throws IOException {
         Files.setAttribute(path, "unix:gid", USER);
         return Files.setAttribute(path, "unix:uid", USER);
