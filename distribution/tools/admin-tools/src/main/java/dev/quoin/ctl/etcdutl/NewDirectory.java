@@ -46,6 +46,7 @@ final class NewDirectory implements AutoCloseable {
     void begin() throws IOException {
         disk.delete(part);
         disk.delete(walPart);
+        member.keepingOwners();
         disk.createDirectories(snapDirectory());
     }
 
@@ -101,6 +102,7 @@ final class NewDirectory implements AutoCloseable {
         }
         disk.rename(part, member.memberDirectory());
         done = true;
+        member.restoreOwners();
         disk.syncDirectory(member.dataDirectory());
         if (!existed) {
             disk.syncDirectory(parent(member.dataDirectory()));
