@@ -10,6 +10,7 @@ import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Trial;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
+import dev.quoin.gocompat.flags.Spaces;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,6 +51,8 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
             "bundles", "configurations", "required-filters", "engine", "cluster", "trial", "step-timeout", "samples");
     /** Matches the blanks that belong to a line's syntax: at its beginning, around its first colon, and at its end. */
     private static final Pattern SYNTAX = Pattern.compile("(?m)^[\\h-]*+(?:[^\\n:\"']*+:\\h*+)?|(?<!\\h)\\h++(?=#|$)");
+
+    private static final Pattern NAME_SEPARATOR = Pattern.compile("[," + Spaces.ANY + "]++");
 
     static DeploymentFile read(Path file) throws DeployException, IOException {
         try {
@@ -89,10 +91,19 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
             }
             configurations.put(pid.getKey(), properties);
         }
-        List<String> required = List.copyOf(new TreeSet<>(texts(fields.get("required-filters"), "a required filter")));
+        List<String> required = requiredFilters(fields.get("required-filters"));
         Content content = new Content(bundles, configurations, required, text(fields.get("engine"), "engine"));
         content.validate();
         return new DeploymentFile(text(fields.get("cluster"), "cluster"), content, jars, trial(fields));
+    }
+
+    /** Each item may hold several names, as the flag does. YAML turns the line breaks of most values into spaces. */
+    private static List<String> requiredFilters(@Nullable Node node) throws DeployException {
+        return texts(node, "a required filter").stream()
+                .flatMap(item -> NAME_SEPARATOR.splitAsStream(Spaces.strip(item)))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static Trial trial(Map<String, Node> fields) throws DeployException {

@@ -87,6 +87,17 @@ final class DeploymentFileTest {
     }
 
     @Test
+    void requiredFiltersMayBeWrittenAsForTheFlag() throws DeployException {
+        for (String list : List.of("a,b", "b, a,", "a\n  b", "|\n  a\n  b\n", "['a,\u00a0b']", "[a, b]")) {
+            assertThat(parse(("required-filters: " + list).getBytes(UTF_8)).requiredFilters())
+                    .as(list)
+                    .containsExactly("a", "b");
+        }
+        refuses("required-filters: |\n  a # b", "not the symbolic name");
+        refuses("required-filters: ['']", "not the symbolic name");
+    }
+
+    @Test
     void saysWhatIsWrong() throws IOException {
         refuses("# nothing\n", "to remove everything, write 'bundles: []'");
         refuses("\nengin: memory", "line 2: unknown field \"engin\"");
