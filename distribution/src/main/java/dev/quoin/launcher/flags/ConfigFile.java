@@ -69,7 +69,7 @@ final class ConfigFile {
     /** Reads the file into the settings, which must have no explicit values. */
     List<Warning> read() throws Refusal {
         try {
-            Node root = YamlDocument.parse(bytes());
+            Node root = YamlDocument.parse(bytes(), this::warnOfLaterDocument);
             if (root instanceof MappingNode mapping) {
                 read(mapping, "");
             } else if (root != null && !YamlScalar.isNull(root)) {
@@ -175,6 +175,12 @@ final class ConfigFile {
                 && YamlScalar.value(scalar) instanceof BigDecimal nanos
                 && nanos.signum() > 0
                 && nanos.compareTo(NANOS_PER_MILLI) < 0;
+    }
+
+    private void warnOfLaterDocument() {
+        warnings.add(new Warning(
+                "only the first YAML document of the configuration file is read, ignoring the rest; remove the line that ends it",
+                "---"));
     }
 
     private void warnOfRepetition(String key) {

@@ -40,8 +40,12 @@ final class YamlDocument {
 
     private YamlDocument() {}
 
-    /** The root node, or null for a file without a document. Throws {@link YAMLException} where it is no YAML. */
-    static @Nullable Node parse(byte[] bytes) {
+    /**
+     * The root node, or null for a file without a document. Throws {@link YAMLException} where it is no YAML.
+     *
+     * @param onMore runs if a later document has content, which etcd ignores even if it is no YAML
+     */
+    static @Nullable Node parse(byte[] bytes, Runnable onMore) {
         StringBuilder text = new StringBuilder(withPlainSpaces(decode(bytes)));
         List<ScannerException> indentingTabs = new ArrayList<>();
         for (int runs = 0; ; runs++) {
@@ -49,7 +53,11 @@ final class YamlDocument {
                 refuseInBlocks(indentingTabs, text.toString());
                 Iterator<Node> documents =
                         new Yaml().composeAll(new StringReader(text.toString())).iterator();
-                return documents.hasNext() ? documents.next() : null;
+                Node root = documents.hasNext() ? documents.next() : null;
+                if (hasContent(documents)) {
+                    onMore.run();
+                }
+                return root;
             } catch (ScannerException e) {
                 if (runs == TAB_RUNS_MAX || indentingTabs.contains(e) || !replaceTabs(text, e, indentingTabs)) {
                     throw e;
@@ -58,6 +66,19 @@ final class YamlDocument {
                 // SnakeYAML's, for an escape that the file's end cuts off, or that exceeds an int.
                 throw new YAMLException("found an invalid hexadecimal escape in quoted text", e);
             }
+        }
+    }
+
+    private static boolean hasContent(Iterator<Node> documents) {
+        try {
+            while (documents.hasNext()) {
+                if (!documents.next().getTag().equals(Tag.NULL)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (YAMLException | NumberFormatException e) {
+            return true;
         }
     }
 

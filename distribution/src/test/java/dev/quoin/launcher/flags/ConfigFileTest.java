@@ -139,6 +139,21 @@ class ConfigFileTest {
         assertThat(file.settings().value(name)).isEqualTo(line.settings().value(name));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            name: a~---~name: b      | true
+            name: a~---~name: [      | true
+            name: a~---~---~name: b  | true
+            ---~name: a~---~# end~   | false
+            name: a~...~             | false
+            """)
+    void warnsOfADocumentThatItDoesNotRead(String content, boolean warned) throws IOException {
+        Launched launched = read(content.replace('~', '\n'));
+        assertThat(launched.settings().text("name")).isEqualTo("a");
+        assertThat(launched.log().stream().anyMatch(line -> line.contains("first YAML document")))
+                .isEqualTo(warned);
+    }
+
     @Test
     void anItemOfAListOfCommonNamesMayHaveAComma() throws IOException {
         assertThat(read("peer-transport-security: {allowed-cn: ['Doe, Jo']}")
