@@ -6,6 +6,7 @@ import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.ListedDefaults;
 import dev.quoin.settings.flags.Settings;
 import dev.quoin.settings.flags.Spellings;
+import dev.quoin.settings.flags.TrailingComment;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,6 +81,9 @@ final class CheckedConfiguration {
         boolean counts = name.equals(key.property()) || !given.containsKey(key.property());
         try {
             Object value = key.parse(text);
+            if (TrailingComment.isIn(text)) {
+                warnings.add(name + ": " + TrailingComment.ADVICE);
+            }
             if (counts) {
                 values.put(key.property(), value instanceof List<?> list ? list.toArray(new String[0]) : value);
                 Flag flag = schema.table().find(key.property());

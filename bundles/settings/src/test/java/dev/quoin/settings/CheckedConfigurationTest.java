@@ -39,6 +39,15 @@ final class CheckedConfigurationTest {
     }
 
     @Test
+    void aCommentAfterATextIsKeptWithAWarning() {
+        CheckedConfiguration checked = check("member", Map.of("data-dir", "/data # fast disk", "wal-dir", "/wal#1"));
+
+        assertThat(checked.errors()).isEmpty();
+        assertThat(checked.values()).containsEntry("data-dir", "/data # fast disk");
+        assertThat(checked.warnings()).singleElement().asString().startsWith("data-dir: a # is part of the value");
+    }
+
+    @Test
     void anElementOfAListDoesNotAbsorbItsNeighbour() {
         assertThat(check(
                                 "member",

@@ -3,6 +3,7 @@ package dev.quoin.launcher.framework;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.lib.log.LogLevel;
+import dev.quoin.settings.flags.TrailingComment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class ConfigurationWatcher {
             throw failures.get(0);
         }
         applied.putAll(previous);
+        applied.forEach(this::warnOfComments);
         Map<String, Map<String, Object>> all = new TreeMap<>(ofFlags);
         all.putAll(applied);
         return all;
@@ -125,10 +127,22 @@ public final class ConfigurationWatcher {
             target.write(Map.of(pid, properties));
             applied.put(pid, properties);
             log.write(LogLevel.INFO, "loaded a changed configuration file", "pid", pid);
+            warnOfComments(pid, properties);
         } else if (properties == null && before != null) {
             target.delete(pid, before);
             applied.remove(pid);
             log.write(LogLevel.INFO, "a configuration file was deleted", "pid", pid);
+        }
+    }
+
+    /** Names only the keys, because a value may be a secret. */
+    private void warnOfComments(String pid, Map<String, Object> properties) {
+        List<String> keys = properties.entrySet().stream()
+                .filter(property -> TrailingComment.isIn(property.getValue().toString()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!keys.isEmpty()) {
+            log.write(LogLevel.WARN, TrailingComment.ADVICE, "pid", pid, "keys", keys);
         }
     }
 

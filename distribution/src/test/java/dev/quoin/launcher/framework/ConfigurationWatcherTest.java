@@ -67,6 +67,19 @@ final class ConfigurationWatcherTest implements ConfigurationWatcher.Target {
     }
 
     @Test
+    void aCommentAfterAValueIsKeptAndNamedOnce() throws Exception {
+        Files.writeString(file, "rule = secret # note\nempty = # note\ncolour = #fff\nurl = http://a/#b");
+        scan(4);
+        assertThat(changes).singleElement().asString().contains("rule=secret # note");
+        assertThat(Files.readAllLines(logFile))
+                .filteredOn(line -> line.contains("part of the value"))
+                .singleElement()
+                .asString()
+                .contains("empty", "rule")
+                .doesNotContain("secret", "colour", "url");
+    }
+
+    @Test
     void anInstallDoesNotWaitForASecondScan() throws Exception {
         Files.writeString(file, "rule = off");
         watcher.scan(this, true);

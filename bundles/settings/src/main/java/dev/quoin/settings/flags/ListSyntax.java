@@ -49,7 +49,7 @@ public enum ListSyntax {
                 .filter(element -> !element.isEmpty())
                 .toList();
         if (this != TEXTS && elements.stream().anyMatch(element -> element.matches("(?s)(.*\\s)?#.*"))) {
-            throw new FlagValueException("a # is part of the value here; put the comment on a line before the key");
+            throw new FlagValueException(TrailingComment.ADVICE);
         }
         return elements;
     }
