@@ -1,5 +1,6 @@
 package dev.quoin.spring;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.gocompat.net.MemberList;
@@ -162,7 +163,7 @@ record Copy(MemberList list, String name) {
     /** A member that came back as a client would be ready without its vote. */
     private void refuseMemberData(QuoinProperties.Member member) {
         String directory = member.dataDirectory();
-        if (directory != null && !directory.isBlank() && Files.isDirectory(Path.of(directory, "member"))) {
+        if (directory != null && !directory.isBlank() && Files.isDirectory(Path.of(directory, DataLayout.MEMBER))) {
             throw Property.invalid(
                     "member.name",
                     name,
