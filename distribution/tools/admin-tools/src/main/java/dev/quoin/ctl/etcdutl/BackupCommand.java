@@ -107,7 +107,7 @@ final class BackupCommand extends OfflineCommand {
             LogContent log,
             @Nullable BackendSnapshot stored)
             throws IOException, CommandException {
-        NewCluster cluster = newCluster(
+        NewCluster cluster = OfflineMember.newCluster(
                 NAME, NAME + "=" + PEER_URL, PEER_URL, UUID.randomUUID().toString());
         EditedDatabase database = new EditedDatabase(stored);
         Optional<NewDirectory.Start> snapshot = Optional.empty();

@@ -2,8 +2,6 @@ package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
-import dev.quoin.server.offline.NewCluster;
-import dev.quoin.server.offline.OfflineException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -107,15 +105,5 @@ abstract class OfflineCommand implements Callable<Integer> {
 
     private Etcdutl root() {
         return (Etcdutl) spec.root().userObject();
-    }
-
-    /** See {@link NewCluster#of}. */
-    static NewCluster newCluster(String name, String initialCluster, String peerUrls, String token)
-            throws CommandException {
-        try {
-            return NewCluster.of(name, initialCluster, peerUrls, token);
-        } catch (OfflineException e) {
-            throw new CommandException(String.valueOf(e.getMessage()), e);
-        }
     }
 }

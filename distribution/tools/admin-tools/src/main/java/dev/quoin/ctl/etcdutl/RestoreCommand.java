@@ -1,11 +1,6 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.Bucket;
-import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.HardState;
-import dev.quoin.api.raft.SnapshotMetadata;
-import dev.quoin.api.v2store.V2Store;
-import dev.quoin.api.wal.LogContent;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.gocompat.datadir.StoreSchema;
@@ -15,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -93,7 +87,7 @@ final class RestoreCommand extends OfflineCommand {
         if (markCompacted != (bump > 0)) {
             throw failure(BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
         }
-        NewCluster cluster = newCluster(name, initialCluster, peerUrls, token);
+        NewCluster cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, token);
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = OfflineMember.at(data, optional(walDirectory));
         if (Files.isRegularFile(data)
@@ -106,7 +100,7 @@ final class RestoreCommand extends OfflineCommand {
         try (StoredState state = Databases.open(file, err()::println)) {
             DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(member.images(), file);
             try {
-                restore(edit(state), cluster, member, digest, progress());
+                RestoredDirectory.write(edit(state), cluster, member, digest, progress());
             } catch (IOException | CommandException | RuntimeException e) {
                 // A wrong digest explains any other failure, and is what etcd reports.
                 digest.await();
@@ -140,28 +134,5 @@ final class RestoreCommand extends OfflineCommand {
         byte[] revision = Schema.revisionKey(latest + bump);
         database.put(Bucket.KEY, revision, new byte[0]);
         database.putMeta(StoreSchema.SCHEDULED_COMPACTION, revision);
-    }
-
-    /** The log begins with the entries that add the members, and a snapshot of them. */
-    static void restore(
-            EditedDatabase database, NewCluster cluster, OfflineMember member, DigestCheck digest, Progress progress)
-            throws IOException {
-        List<Entry> entries = cluster.bootstrapEntries();
-        long index = entries.size();
-        database.replaceMembers(cluster);
-        database.putMeta(StoreSchema.CONSISTENT_INDEX, Schema.number(index));
-        V2Store tree = member.v2Stores().create();
-        cluster.writeTo(tree);
-        HardState hardState = new HardState(1, cluster.confState().voters().get(0), index);
-        NewDirectory.Start snapshot =
-                new NewDirectory.Start(new SnapshotMetadata(cluster.confState(), index, 1), tree.snapshot());
-        try (NewDirectory directory = new NewDirectory(member)) {
-            directory.begin();
-            directory.writeDatabase(database, progress);
-            directory.writeLog(new LogContent(cluster.metadata(), hardState, entries), Optional.of(snapshot));
-            progress.step("Verifying the snapshot", 0);
-            digest.await();
-            directory.commit();
-        }
     }
 }

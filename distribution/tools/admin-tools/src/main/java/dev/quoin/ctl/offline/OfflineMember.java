@@ -20,6 +20,7 @@ import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.offline.CurrentCopy;
 import dev.quoin.server.offline.MemberFiles;
+import dev.quoin.server.offline.NewCluster;
 import dev.quoin.server.offline.OfflineException;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
@@ -207,5 +208,15 @@ public final class OfflineMember {
             }
         }
         return false;
+    }
+
+    /** See {@link NewCluster#of}. The commands must not catch the server's exceptions, because a distribution may lack that bundle. */
+    public static NewCluster newCluster(String name, String initialCluster, String peerUrls, String token)
+            throws CommandException {
+        try {
+            return NewCluster.of(name, initialCluster, peerUrls, token);
+        } catch (OfflineException e) {
+            throw new CommandException(String.valueOf(e.getMessage()), e);
+        }
     }
 }

@@ -131,12 +131,12 @@ class BesideEtcdTest {
 
     @Test
     void aRestoreThatDiesAnywhereLeavesAWholeMemberOrNoneAndCanBeRepeated() throws Exception {
-        NewCluster cluster = OfflineCommand.newCluster("m", "m=" + PEER, PEER, "token");
+        NewCluster cluster = OfflineMember.newCluster("m", "m=" + PEER, PEER, "token");
         for (int operation = 0; ; operation++) {
             Path target = directory.resolve("data-" + operation);
             FaultyDisk disk = FaultyDisk.failingFrom(new LocalDisk(), operation);
             try (BackendSnapshot image = OfflineMember.at(target, null).images().read(snapshot)) {
-                RestoreCommand.restore(
+                RestoredDirectory.write(
                         new EditedDatabase(image),
                         cluster,
                         new OfflineMember(disk, target, null),
