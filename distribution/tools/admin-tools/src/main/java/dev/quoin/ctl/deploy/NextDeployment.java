@@ -43,6 +43,7 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
     /** Returns whether the members hold their clients for a document from a snapshot, whose signature they cannot verify. */
     boolean isUnverifiedRestore() {
         return report.verified() == ClusterReport.Verified.NO
+                && !report.members().isEmpty()
                 && report.members().stream()
                         .allMatch(member -> member.progress().serial() == 0);
     }
