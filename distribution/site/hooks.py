@@ -44,7 +44,7 @@ def on_files(files, config):
 def on_page_markdown(markdown, page, config, **_):
     name = page.file.src_uri
     config.mdx_configs["toc"]["slugify"] = GitHubAnchors()
-    if name.startswith(("examples/", "formats/", "reference/")):
+    if name.startswith("examples/"):
         # A search shows the pages for tasks first.
         page.meta["search"] = {"boost": 0.5}
     if name == "javadoc.md":

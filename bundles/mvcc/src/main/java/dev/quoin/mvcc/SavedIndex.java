@@ -15,7 +15,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** An index as of one revision, written leaf by leaf beside its writer. The format is in {@code formats/key-index.md}. */
+/** An index as of one revision, written leaf by leaf beside its writer. The format is in {@code bundles/mvcc/FORMAT.md}. */
 final class SavedIndex implements IndexImage {
 
     static final byte[] MAGIC = "quoin-index-4\n".getBytes(StandardCharsets.US_ASCII);

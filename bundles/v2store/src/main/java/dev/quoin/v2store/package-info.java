@@ -8,7 +8,7 @@
  * are kept, fewer if they are large. Members apply the same operations in the same order and so hold the same tree: only the seconds that events
  * give as time to live, and the statistics of reads, are each member's own.
  *
- * <p>The JSON that {@code .snap} files hold is written down in {@code distribution/docs/formats/v2store.md}.
+ * <p>The JSON that {@code .snap} files hold is written down in {@code bundles/v2store/FORMAT.md}.
  */
 @NullMarked
 package dev.quoin.v2store;

@@ -85,7 +85,7 @@ class EtcdFileTest {
         assertThat(Arrays.copyOfRange(written, golden.length, written.length)).containsOnly(0);
     }
 
-    /** The bytes that distribution/docs/formats/wal.md explains. */
+    /** The bytes that bundles/wal/FORMAT.md explains. */
     @Test
     void beginsWithTheDocumentedBytes() throws IOException {
         byte[] metadata = metadata();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The record {@code inventory} in {@link Bucket#LOCAL}, written with every batch, which says what the store holds. Its format is in
- * {@code formats/store.md}.
+ * {@code bundles/backend/FORMAT.md}.
  */
 final class Inventory {
 

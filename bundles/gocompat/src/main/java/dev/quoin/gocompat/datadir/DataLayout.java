@@ -1,7 +1,7 @@
 package dev.quoin.gocompat.datadir;
 
 /**
- * The names in a data directory. The manual's {@code formats/data-directory.md} has the files' formats. All are compile-time constants, so a
+ * The names in a data directory. {@code bundles/server/DATA-DIRECTORY.md} has the files' formats. All are compile-time constants, so a
  * module that uses only them need not embed this class.
  */
 public final class DataLayout {

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Leaves of an index, in order, as bytes. A leaf is written in columns, as it lies in memory, if all its keys fit into
  * them, and otherwise key by key. A long history follows its leaf in parts, so that no block grows with it.
- * The format is in {@code formats/key-index.md}.
+ * The format is in {@code bundles/mvcc/FORMAT.md}.
  */
 public final class IndexBlock {
 

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves the key index in {@code member/snap/index}, and opens a member's key-value state with it, so that a start reads only
- * the records that are newer. The format is in {@code formats/key-index.md}.
+ * the records that are newer. The format is in {@code bundles/mvcc/FORMAT.md}.
  *
  * <p>The file begins with a random ID, which is written to the store once the file is complete. A store that holds this ID
  * therefore descends from the state that was saved. A store that was restored, rebuilt or cut back to an earlier state lacks it.

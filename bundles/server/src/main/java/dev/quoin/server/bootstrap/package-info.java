@@ -3,8 +3,8 @@
  *
  * <h2>Choosing the data</h2>
  *
- * <p>{@code StoragePlanner} decides which copy of the data is current ({@code formats/data-directory.md} in the
- * manual), for the member and for {@code etcdutl}. {@code StoreReplacement} builds a new store beside the old one,
+ * <p>{@code StoragePlanner} decides which copy of the data is current ({@code bundles/server/DATA-DIRECTORY.md}),
+ * for the member and for {@code etcdutl}. {@code StoreReplacement} builds a new store beside the old one,
  * verifies it, switches once the WAL has opened on it, and deletes last. Only malformed content or a failed checksum is
  * damage; any other error stops the start. What must outlast the backend is in one versioned state file.
  *
@@ -46,8 +46,7 @@
  *
  * <p>Where entries above the consistent index are in doubt, and other members vote, the new segment begins behind the
  * snapshot with no entries, and with the consistent index for its commit index. Before that, the position of the last
- * lost entry is made durable as {@code lost-entries} in the state file ({@code formats/data-directory.md} in the
- * manual).
+ * lost entry is made durable as {@code lost-entries} in the state file ({@code bundles/server/DATA-DIRECTORY.md}).
  *
  * <p>The field is cleared when the durable log reaches that position or a later term. Until then the member
  * acknowledges only what its new log holds, and follows the rules for lost entries below. If the member is the only

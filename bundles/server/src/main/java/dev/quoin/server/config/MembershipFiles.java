@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files in which a member keeps its way into its cluster and out of it. The manual's {@code formats/data-directory.md} has their
+ * The files in which a member keeps its way into its cluster and out of it. {@code bundles/server/DATA-DIRECTORY.md} has their
  * formats. Any thread that may block.
  */
 public final class MembershipFiles {

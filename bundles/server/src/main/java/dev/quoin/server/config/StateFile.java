@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code member/snap/state}: the {@link MemberState}, with a version and a checksum, replaced atomically. The format is in the
- * manual's {@code formats/data-directory.md}. A member has one instance; any thread that may block.
+ * {@code member/snap/state}: the {@link MemberState}, with a version and a checksum, replaced atomically. The format is in
+ * {@code bundles/server/DATA-DIRECTORY.md}. A member has one instance; any thread that may block.
  *
  * <p>Releases before this file kept four marker files instead. {@link #read} merges those that exist, and {@link #update}
  * completes the migration. {@code fenced} and {@code owed} are still written while their condition lasts, before the state
