@@ -1,5 +1,5 @@
 @echo off
-rem Called by the scripts in bin with the program's name; its arguments are in QUOIN_ARGUMENTS. See docs\windows.md.
+rem Called by the scripts in bin with the program's name; its arguments are in QUOIN_ARGUMENTS. See docs\deployment.md.
 rem There are no blocks in parentheses, because a path may contain a parenthesis.
 for %%d in ("%~dp0..") do set "_quoin_home=%%~fd"
 set "_quoin_lib=%_quoin_home%\lib"

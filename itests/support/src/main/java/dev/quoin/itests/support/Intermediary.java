@@ -14,13 +14,13 @@ public enum Intermediary {
     ETCD_GATEWAY(""),
     QUOIN_PROXY(""),
     QUOIN_GATEWAY(""),
-    HAPROXY_TCP("HAProxy, by connection"),
-    HAPROXY("HAProxy, by call"),
+    HAPROXY_TCP("HAProxy, per connection"),
+    HAPROXY("HAProxy, per request"),
     /** Calls share the connections to a member, as the manual advises for a newer HAProxy than Debian 12 has. */
-    HAPROXY_SHARED("HAProxy, by call"),
+    HAPROXY_SHARED("HAProxy, per request"),
     NGINX("nginx");
 
-    private static final Path MANUAL = Path.of("../../distribution/docs/load-balancers.md");
+    private static final Path MANUAL = Path.of("../../distribution/docs/proxies.md");
     private static final int MEMBERS_IN_MANUAL = 3;
     private static final String NO_SHARING = " max-reuse 0";
 
