@@ -11,7 +11,7 @@
  * <p>A {@code .snap} file holds only the v2 tree, so a lost backend is rebuilt from a checkpoint, a complete bbolt
  * image at the index of a {@code .snap}, and the log after it. The {@code .snap} and the WAL's snapshot record are
  * written first and the checkpoint after them, so every checkpoint on disk is usable. The WAL is kept back to the
- * newest checkpoint whatever {@code --max-wals} says, while the disk has room ({@code safeguards.md} in the manual). An
+ * newest checkpoint whatever {@code --max-wals} says, while the disk has room ({@code recovery.md} in the manual). An
  * imported etcd database ({@code recovery.md} in the manual) is the first checkpoint. A log with a snapshot of term 1
  * is never taken for the whole history, because {@code snapshot restore} writes such a log.
  *
