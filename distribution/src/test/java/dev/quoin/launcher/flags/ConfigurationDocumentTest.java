@@ -64,7 +64,8 @@ class ConfigurationDocumentTest {
             return "%s: " + flag.help() + " They take any value after `=`, or none, and have no key in the file.";
         }
         if (flags.stream().anyMatch(current -> differsOnlyByPrefix(flag, current))) {
-            return "At " + levels(flag) + ", these are older names of the flags without `experimental-`: %s.";
+            return "At compatibility level " + levels(flag)
+                    + ", each of these flags is an older name for the flag without the prefix `experimental-`: %s.";
         }
         return "";
     }

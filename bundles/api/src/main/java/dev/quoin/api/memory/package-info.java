@@ -3,7 +3,9 @@
  *
  * <p>The endpoint charges requests and unread responses by itself. A handler needs this package only for what it builds
  * or keeps beyond that: it gets its request's {@link dev.quoin.api.memory.Charge} from {@code HttpResponder.memory()}
- * or {@code CallContext.memory()}.
+ * or {@code CallContext.memory()}. Charge a response to a {@code child(Charge.Kind.RESPONSE)}, which never waits for
+ * requests. A plugin's gRPC calls and {@code GET} requests use the budget's shares of reads, and its other HTTP requests
+ * those of writes, until {@code Charge.classify} changes that.
  *
  * <p>For example, an HTTP handler reserves memory before it builds a large response:
  *

@@ -144,7 +144,7 @@ class OtherReleasesTest {
         cluster.restart(members.get(0), Kind.ETCD, lower);
     }
 
-    /** The procedure of {@code compatibility-levels.md}. */
+    /** The procedure of {@code differences.md}. */
     private static void downgrade(RollingUpgrade cluster, List<Server> members, Release target) throws IOException {
         Server first = members.get(0);
         DowngradeRequest enable = DowngradeRequest.newBuilder()

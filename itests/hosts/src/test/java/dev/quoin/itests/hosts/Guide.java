@@ -31,11 +31,6 @@ final class Guide {
         return new Guide(Files.readAllLines(page));
     }
 
-    /** The page before a heading. */
-    Guide before(String heading) {
-        return new Guide(lines.subList(0, lines.indexOf(heading)));
-    }
-
     /** The page from a heading on. */
     Guide from(String heading) {
         return new Guide(lines.subList(lines.indexOf(heading), lines.size()));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of "Write your own bundle" in a copy of its example project. */
+/** Runs the commands of "Write your own bundle", and of its example project's README, in a copy of that project. */
 final class GuideTest {
     private static final Path EXAMPLE = Path.of("../../distribution/examples/own-bundles");
     private static final String MARK = "= = = step";
@@ -32,7 +32,7 @@ final class GuideTest {
     @Test
     @Tag("long")
     void buildsAndRunsADistributionWithTheExamples() throws Exception {
-        List<Guide.Step> steps = page().before(WITHOUT_MAVEN).steps();
+        List<Guide.Step> steps = Guide.read(EXAMPLE.resolve("README.md")).steps();
         assertThat(steps).hasSizeGreaterThan(3);
         Path folder = copy();
         run(folder, "", steps);
