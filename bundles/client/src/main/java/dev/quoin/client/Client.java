@@ -108,8 +108,9 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns a view of this client whose calls, watches and leases pass an interceptor first, for example one that adds a header.
-     * The interceptor also runs on the client's own threads, and must not block.
-     * The view shares everything with this client but its streams; closing it does nothing.
+     * The interceptor must not block, and should not depend on a {@link ThreadLocal}: it also runs on the client's own threads,
+     * for renewals, recipes, watches that resume, and each watch after the first 32.
+     * The view shares everything with this client but its streams, so create it once and reuse it. Closing it does nothing.
      */
     public Client intercept(ClientInterceptor interceptor) {
         Store intercepted = store.intercept(interceptor);

@@ -65,7 +65,8 @@ public final class Ownership implements AutoCloseable {
 
     /**
      * Calls a listener once if the ownership is lost, or has been, and never after a release. The listener runs on a thread of
-     * the client's own, so it is called even while the client's executor is busy.
+     * the client's own, so it is called even while the client's executor is busy. What it throws goes to that thread's handler
+     * for uncaught exceptions.
      *
      * @param listener receives the reason: {@code NOT_FOUND} if the key or the lease is gone, {@code DEADLINE_EXCEEDED} if the
      *     lease could not be renewed in time, {@code CANCELLED} if the lease or the client was closed, or {@code ABORTED} if a

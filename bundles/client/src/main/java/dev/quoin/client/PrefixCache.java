@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before the first load, the look-ups throw an {@link IllegalStateException}, since "absent" could be a wrong answer.
  *
+ * <p>A cache reads its keys again after each outage that it notices. It can differ from the store only if a proxy has hidden a
+ * restore from it, and the restored store has already passed the cache's revision.
+ *
  * @since 1.2
  */
 public final class PrefixCache implements AutoCloseable {
@@ -85,7 +88,10 @@ public final class PrefixCache implements AutoCloseable {
         return entries.revision();
     }
 
-    /** Returns whether the cache receives changes. If it does not, its content may be stale. */
+    /**
+     * Returns whether the cache receives changes. If it does not, its content may be stale. If the only member that the cache
+     * can reach hangs, this turns false within 15 seconds, or 20 behind a load balancer with per-request balancing.
+     */
     public boolean isFollowing() {
         return cache.isFollowing();
     }

@@ -5,7 +5,17 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A watch that resumes at the next revision after a lost connection, a lost leader or an expired token. The watches of a client
- * share a few streams, but a slow listener holds back no other.
+ * share a few streams, but a slow listener holds back no other while the client's executor has a free thread.
+ * If 4 MiB of events wait for one listener, or 64 MiB for all, the watch is paused, and later resumes from the server's history.
+ *
+ * <p>A watch can miss changes without an error in two cases:
+ *
+ * <ul>
+ *   <li>The store was restored without {@code --bump-revision} and {@code --mark-compacted}, and has already passed the
+ *       watch's revision again.
+ *   <li>The watch resumes exactly at the compacted revision. It then misses the deletions of that revision on etcd before
+ *       3.4.34 and 3.5.16, and on Quoin up to compatibility level 3.4.
+ * </ul>
  */
 public final class Watch implements AutoCloseable {
     private final WatchDelivery delivery;
