@@ -30,10 +30,21 @@ final class Usage {
 
     private static final String INTRODUCTION = """
 
-            Start one member of an etcd cluster:
+            The flags to begin with:
 
-              etcd --name one --data-dir /var/lib/one \\
-                --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379
+              --name NAME                      This member's name.
+              --data-dir DIR                   Where it keeps its data; by default NAME.etcd.
+              --members NAME=URL,...           The names and peer URLs of all members of a cluster.
+              --auto-compaction-retention 1h   Keep one hour of history, so that the store does not fill up.
+              --enable-console                 Serve the web console under /console/ on the client port.
+
+            Start a single member, which serves clients on http://localhost:2379:
+
+              etcd --auto-compaction-retention 1h --enable-console
+
+            Start member a of three. With --members, compaction is on, and the client port is the peer port minus one:
+
+              etcd --name a --members a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380
 
             A flag starts with one dash or two. Write its value after = or a space; for a boolean flag, only after =
             (--pre-vote=false). Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir;

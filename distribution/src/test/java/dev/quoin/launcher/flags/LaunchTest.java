@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,18 @@ class LaunchTest {
         for (Flag flag : FlagTable.load().all()) {
             assertThat(launched.out()).contains("\n  --" + flag.name());
         }
+    }
+
+    @Test
+    void beginsItsHelpWithTheFlagsOfANewcomer() throws IOException {
+        List<String> named = Pattern.compile("(?<= --)[a-z-]+")
+                .matcher(Launched.with(directory, "--help").out().split("\nA flag starts", 2)[0])
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertThat(named)
+                .contains("name", "data-dir", "members", "auto-compaction-retention", "enable-console")
+                .isSubsetOf(FlagTable.load().all().stream().map(Flag::name).toList());
     }
 
     @Test

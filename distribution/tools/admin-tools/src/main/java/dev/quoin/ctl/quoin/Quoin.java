@@ -22,12 +22,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** {@code bin/quoin}: the commands of the container's shell, over the member's Unix socket. */
+/** {@code bin/quoin}: the commands of the container's shell over a member's Unix socket, and those for a whole cluster. */
 @Command(
         name = "quoin",
         description = {
-            "Inspects and manages the bundles and the backend of a running Quoin member.",
-            "It connects to quoin.sock in the data directory: run it on the member's machine, as the member's user."
+            "Administers a Quoin cluster or one of its members.",
+            "The commands for a cluster, such as deploy, archive and limit, connect to --endpoints from any machine.",
+            "The commands for one member, such as status, bundle and backend, connect to quoin.sock in its data"
+                    + " directory: run them on the member's machine, as the member's user."
         },
         subcommands = {
             ClusterCommand.class,

@@ -29,7 +29,8 @@ final class QuoinTest {
         assertThat(run("--help")).isZero();
         assertThat(out.toString())
                 .contains("status", "bundles", "bundle", "backend", "defrag", "features", "follow", "cancel")
-                .contains("Begin with 'quoin status'");
+                .contains("Begin with 'quoin status'")
+                .containsSubsequence("cluster", "--endpoints", "quoin.sock", "Commands:");
     }
 
     @Test
