@@ -1,37 +1,48 @@
 // Charts of the history that the member keeps.
-import { card, fill, h } from "../dom.js";
+import { card, fill, h, size } from "../dom.js";
 import uPlot from "../uplot/uPlot.esm.js";
 
 const HEIGHT = 140;
-const MIB = 1 << 20;
 
-/** A title, a divisor, and the labels of the history's series. */
+/** How a chart writes its values, and the settings of its vertical axis. */
+const NUMBERS = { format: (value) => value.toLocaleString("en", { maximumFractionDigits: 1 }), axis: { size: 46 } };
+const BYTES = {
+  format: size,
+  axis: {
+    size: 72,
+    // Steps that are powers of two give round labels in KiB, MiB and GiB.
+    incrs: Array.from({ length: 50 }, (unused, power) => 2 ** power),
+    values: (plot, ticks) => ticks.map(size),
+  },
+};
+
+/** A title, a unit, and the labels of the history's series. */
 const CHARTS = [
-  ["Requests per second", 1, { calls: "gRPC calls", commits: "commits" }],
-  ["Request latency (ms)", 1, { requestMean: "mean", requestP99: "p99" }],
-  ["WAL fsync (ms)", 1, { fsyncMean: "mean", fsyncP99: "p99" }],
-  ["Memory (MiB)", MIB, { heap: "heap", resident: "resident" }],
-  ["Watchers", 1, { watchers: "watchers" }],
-  ["Database size (MiB)", MIB, { size: "total", sizeInUse: "in use" }],
+  ["Requests per second", NUMBERS, { calls: "gRPC calls", commits: "commits" }],
+  ["Request latency (ms)", NUMBERS, { requestMean: "mean", requestP99: "p99" }],
+  ["WAL fsync (ms)", NUMBERS, { fsyncMean: "mean", fsyncP99: "p99" }],
+  ["Memory", BYTES, { heap: "heap", resident: "resident" }],
+  ["Watchers", NUMBERS, { watchers: "watchers" }],
+  ["Database size", BYTES, { size: "total", sizeInUse: "in use" }],
 ];
 
 const color = (name) => () => getComputedStyle(document.body).getPropertyValue(name).trim();
 const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString("en-GB");
 
 /** The value under the cursor, or else the latest. */
-function legendValue(plot, shown, series, at) {
+const legendValue = (unit) => (plot, shown, series, at) => {
   const value = at === null ? plot.data[series].filter((each) => each !== null).pop() : shown;
-  return typeof value === "number" ? value.toLocaleString("en", { maximumFractionDigits: 1 }) : "–";
-}
+  return typeof value === "number" ? unit.format(value) : "–";
+};
 
-function options(labels) {
+function options(unit, labels) {
   const axis = { stroke: color("--muted"), grid: { stroke: color("--line"), width: 1 }, ticks: { show: false } };
   const line = (label, i) => ({
     label,
     width: 2,
     points: { size: 4 },
     stroke: color(i ? "--second" : "--accent"),
-    value: legendValue,
+    value: legendValue(unit),
   });
   return {
     width: 260,
@@ -43,19 +54,19 @@ function options(labels) {
     },
     axes: [
       { ...axis, size: 28, space: 80, values: (plot, times) => times.map(clock) },
-      { ...axis, size: 46, space: 24 },
+      { ...axis, ...unit.axis, space: 24 },
     ],
     series: [{ class: "time" }, ...labels.map(line)],
   };
 }
 
-function chart([title, divisor, series], signal) {
+function chart([title, unit, series], signal) {
   const area = h("div", { role: "img", "aria-label": `Chart: ${title}` });
   const columns = (points) => [
     points.map((point) => point.time),
-    ...Object.keys(series).map((name) => points.map((point) => (name in point ? point[name] / divisor : null))),
+    ...Object.keys(series).map((name) => points.map((point) => (name in point ? point[name] : null))),
   ];
-  const plot = new uPlot(options(Object.values(series)), columns([]), area);
+  const plot = new uPlot(options(unit, Object.values(series)), columns([]), area);
   const resize = () => signal.aborted || plot.setSize({ width: area.clientWidth, height: HEIGHT });
   const resizing = new window.ResizeObserver(() => requestAnimationFrame(resize));
   resizing.observe(area);

@@ -10,11 +10,14 @@ function cell(value, differs) {
   return h(differs ? "strong" : "span", {}, value || "absent");
 }
 
+/** A request filter is reported as "bundle (class)". The class is left to the tooltip. */
+const withoutClass = (name) => name.replace(/ \(.*\)$/, "");
+
 const comparedRow = ({ section, name, values, differs }) => [
   h(
     "div",
     {},
-    h("div", {}, name),
+    h("div", { title: name }, withoutClass(name)),
     h("small", { class: differs ? "bad" : "muted" }, section, differs && " · differs"),
   ),
   ...values.map((value) => cell(value, differs)),

@@ -26,6 +26,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.LISTENERS + "=client"
         })
 public final class ConsoleComponent implements HttpHandler {
+    private static final String OFF = """
+            The web console is off. To turn it on, start this member with --enable-console.
+            In an OSGi container, set enable-console=true in the configuration dev.quoin.endpoint.
+            """;
 
     @interface Config {
         boolean enable$_$console() default false;
@@ -80,7 +84,7 @@ public final class ConsoleComponent implements HttpHandler {
         if (enabled) {
             console.handle(request, responder, member, operations);
         } else {
-            responder.respond(404, "text/plain; charset=utf-8", "404 page not found\n");
+            responder.respond(404, "text/plain; charset=utf-8", OFF);
         }
     }
 }

@@ -488,10 +488,12 @@ class ConsoleFlowsTest {
     @Test
     void opensWithTheMembersHistory() throws Exception {
         visit("cluster");
-        browser.awaitText("main", "Memory (MiB)", "Watchers", "Database size");
+        browser.awaitText("main", "Memory", "Watchers", "Database size", "dev.quoin.limits");
+        assertThat(browser.text("main")).doesNotContain("MemberLimits");
         patiently()
                 .untilAsserted(() -> assertThat(browser.text(".charts"))
-                        .containsPattern("heap\\W*[1-9]")
+                        .containsPattern("heap\\W*[1-9][\\d.]* MiB")
+                        .containsPattern("in use\\W*[1-9][\\d.]* ([KM]i)?B")
                         .containsPattern("watchers\\W*\\d")
                         .containsPattern("gRPC calls\\W*\\d"));
     }

@@ -346,8 +346,9 @@ class ConsoleTest {
     @Test
     void isOffByDefault() throws Exception {
         try (Server plain = Server.startEmbedded(QUOIN, directory.resolve("plain"))) {
-            assertThat(Http.send("GET", plain.endpoint() + "/console/", "").statusCode())
-                    .isEqualTo(404);
+            HttpResponse<String> answer = Http.send("GET", plain.endpoint() + "/console/", "");
+            assertThat(answer.statusCode()).isEqualTo(404);
+            assertThat(answer.body()).contains("--enable-console");
         }
     }
 
