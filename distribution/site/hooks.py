@@ -1,4 +1,4 @@
-"""Makes a site of the manual, whose pages are written for GitHub and for the archive.
+"""Makes a site of the manual, whose pages are written for GitHub and for the tarball.
 
 The navigation comes from the manual's index, and the list of Javadoc from javadoc.md. Each example project becomes a page.
 """
@@ -45,7 +45,7 @@ def on_page_markdown(markdown, page, config, **_):
     name = page.file.src_uri
     config.mdx_configs["toc"]["slugify"] = GitHubAnchors()
     if name.startswith("examples/"):
-        # A search shows the pages for tasks first.
+        # A search shows the pages of the manual first.
         page.meta["search"] = {"boost": 0.5}
     if name == "javadoc.md":
         markdown = JAVADOC_ROW.sub(r'| <a href="javadoc/\1/index.html">`dev.quoin:\1`</a>', markdown)
@@ -71,12 +71,12 @@ def read(file):
 
 
 def navigation():
-    """Each heading of the index is a section. A row that begins with a link is a page, and any other row is a group of pages."""
+    """Each heading of the index is a section. A table row that begins with a link is a page, and any other row is a group of pages."""
     sections = [{"Overview": "README.md"}]
     for section in read(DOCS / "README.md").split("\n## ")[1:]:
         title, *lines = section.splitlines()
         entries = []
-        for row in filter(LINK.search, lines):
+        for row in (line for line in lines if line.startswith("|") and LINK.search(line)):
             pages = [{text.replace("`", ""): target} for text, target in LINK.findall(row)]
             first_cell = row.strip("| ").split("|")[0].strip()
             entries += pages if LINK.search(first_cell) else [{first_cell: pages}]
@@ -119,7 +119,7 @@ def example_text(project):
     readme = project / "README.md"
     parts = [
         read(readme) if readme.exists() else f"# {project.name}",
-        f"## Files\n\nThe archive has these files in `examples/{project.name}/`.",
+        f"## Files\n\nThe tarball has these files in `examples/{project.name}/`.",
     ]
     for file in sources(project):
         parts.append(f"### `{file.as_posix()}`\n\n````{LANGUAGES[file.suffix]}\n{read(project / file).rstrip()}\n````")

@@ -31,17 +31,15 @@ class ManualTest {
 
     @Test
     void gettingStarted() throws Exception {
-        Page page = new Page("getting-started.md");
+        Page page = new Page("README.md");
         page.take("export PATH");
         String output = run(
                 FREE_PORTS + page.take("bin/etcd") + " &",
                 AWAIT_HEALTH,
                 page.take("etcdctl put"),
-                page.take("bin/quoin status"));
-        assertThat(output).contains("greeting\nhello\n", "mvstore");
-        assertThat(page.unused())
-                .as("the build and LocalClusterTest run these")
-                .containsExactly("mvn package -DskipTests", "bin/etcd-local-cluster");
+                "curl -sf http://127.0.0.1:2379/console/");
+        assertThat(output).contains("greeting\nhello\n", "serving", "<script");
+        assertThat(page.unused()).isEmpty();
     }
 
     @Test
@@ -142,7 +140,7 @@ class ManualTest {
         Files.createSymbolicLink(directory.resolve("bin"), bin);
         String script = ("trap 'kill -9 $(jobs -p) 2>/dev/null || :; wait' EXIT\n"
                         + "export ETCDCTL_ENDPOINTS=127.0.0.1:2379 ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s\n"
-                        + new Page("getting-started.md").take("export PATH") + "\n"
+                        + new Page("README.md").take("export PATH") + "\n"
                         + String.join("\n", lines))
                 .replace("etcdctl --endpoints", "env -u ETCDCTL_ENDPOINTS etcdctl --endpoints")
                 .replace("10.0.0.", "127.0.0.")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class TutorialTest {
     private static final String MARK = "= = = step";
-    private static final Pattern CLUSTER_PORT = Pattern.compile("\\b[123]23(79|80)\\b");
+    private static final Pattern CLUSTER_PORT = Pattern.compile("\\b([123])23(79|80)\\b");
     private static final String PREPARATION = """
             trap 'jobs -p >jobs.txt; kill -9 $(cat jobs.txt) 2>/dev/null || :' EXIT
             export PATH="$JAVA_HOME/bin:$PATH" QUOIN_SHARE_CLASSES=use no_proxy='*'
@@ -57,12 +57,16 @@ final class TutorialTest {
         }
     }
 
-    /** Each port is quoted, so that {@link Shell} does not take one that begins with 2379 for the default port. */
+    /**
+     * A member's client port stays the one below its peer port. Each port is quoted, so that {@link Shell} does not take one that begins
+     * with 2379 for the default port.
+     */
     private static String onFreePorts(String script) {
-        Map<String, String> ports = new HashMap<>();
-        return CLUSTER_PORT
-                .matcher(script)
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> "'" + Ports.free() + "'"));
+        Map<String, Integer> peerPorts = new HashMap<>();
+        return CLUSTER_PORT.matcher(script).replaceAll(port -> {
+            int peer = peerPorts.computeIfAbsent(port.group(1), unused -> Ports.freeWithPortBelow());
+            return "'" + (port.group(2).equals("80") ? peer : peer - 1) + "'";
+        });
     }
 
     /** Three dots in the shown output match any text. */
