@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongSupplier;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
 import jetbrains.exodus.io.AbstractDataWriter;
@@ -21,10 +22,14 @@ import org.jspecify.annotations.Nullable;
  * Writes Xodus's files. Xodus's own writer syncs through a channel, which an interrupted thread closes, and then takes
  * the sync for done. This one uses calls that no interrupt reaches, and reports every failure; after a failed sync it is
  * unknown what is durable, so it refuses all that follows. After a failed write it refuses further writes.
+ *
+ * <p>Xodus hands over one page at a time, and a system call for each would take most of the time of a large batch. So the pages of a
+ * commit are gathered, and written at the latest with its last one: Xodus learns of a failure before it publishes the commit.
  */
 class LogFileWriter extends AbstractDataWriter {
 
     private static final String REMOVED_EXTENSION = ".del";
+    private static final int GATHERED_BYTES_MAX = 16 * XodusSettings.CACHE_PAGE_BYTES;
 
     private final LogFileReader reader;
     private @Nullable DirectoryLock lock;
@@ -34,6 +39,16 @@ class LogFileWriter extends AbstractDataWriter {
     private @Nullable AsynchronousFileChannel dataSyncs;
 
     private @Nullable Block block;
+
+    /** Pages of the commit in progress that are not in the file yet. */
+    private final byte[] gathered = new byte[GATHERED_BYTES_MAX];
+
+    private int gatheredBytes;
+
+    /** The address in the log after the last byte that Xodus has handed over. */
+    private long end;
+
+    private volatile LongSupplier endOfRecords = () -> Long.MAX_VALUE;
     private @Nullable IOException failedSync;
     private volatile @Nullable IOException failedWrite;
     private boolean unsynced;
@@ -41,6 +56,16 @@ class LogFileWriter extends AbstractDataWriter {
 
     LogFileWriter(LogFileReader reader) {
         this.reader = reader;
+    }
+
+    /**
+     * Begins to gather pages. A page that reaches beyond the complete records is followed by another in the same commit. Nothing else
+     * tells that, because a commit may end with a full page.
+     *
+     * @param endOfRecords the address after the last complete record of the commit in progress
+     */
+    void gatherBeyond(LongSupplier endOfRecords) {
+        this.endOfRecords = endOfRecords;
     }
 
     @Override
@@ -52,15 +77,26 @@ class LogFileWriter extends AbstractDataWriter {
         }
         checkWrites();
         checkSyncs();
+        System.arraycopy(bytes, offset, gathered, gatheredBytes, length);
+        gatheredBytes += length;
+        end += length;
+        if (end <= endOfRecords.getAsLong() || gathered.length - gatheredBytes < XodusSettings.CACHE_PAGE_BYTES) {
+            writeGathered(open, written);
+        }
+        return written;
+    }
+
+    private void writeGathered(RandomAccessFile open, Block written) {
+        int length = gatheredBytes;
+        gatheredBytes = 0;
         try {
             unsynced = true;
-            writeTo(open, bytes, offset, length);
+            writeTo(open, gathered, 0, length);
         } catch (IOException e) {
             // Xodus's cleaner swallows the exception, and leaves a log that does not match its files.
             failedWrite = e;
             throw failure("cannot write to " + written, e);
         }
-        return written;
     }
 
     /** The write itself; a test lets it fail. */
@@ -127,6 +163,8 @@ class LogFileWriter extends AbstractDataWriter {
         file = null;
         dataSyncs = null;
         block = null;
+        // Only a commit that Xodus is reverting leaves any.
+        gatheredBytes = 0;
         unsynced = false;
         try (channel) {
             if (open != null) {
@@ -146,6 +184,7 @@ class LogFileWriter extends AbstractDataWriter {
             RandomAccessFile open = new RandomAccessFile(opened, "rw");
             file = open;
             block = written;
+            end = address + length;
             dataSyncs = AsynchronousFileChannel.open(opened.toPath(), StandardOpenOption.WRITE);
             if (open.length() != length) {
                 open.setLength(length);

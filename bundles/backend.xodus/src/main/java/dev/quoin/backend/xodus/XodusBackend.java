@@ -104,6 +104,7 @@ final class XodusBackend implements Backend {
             environment = environment(
                     new LogConfig().setLocation(directory.toString()).setReaderWriter(reader, writer),
                     XodusSettings.forFileSize(properties.logFileSizeKiB(), !properties.clean()));
+            writer.gatherBeyond(environment.getLog()::getWrittenHighAddress);
             // After the lock was taken: from here on only a proper close leaves a clean store.
             properties.withClean(false).write(directory);
             Map<Bucket, Store> stores = stores(environment);
