@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Behind such a proxy, a check of the cluster asks the leader about a lease, which any user may. That does not show a stall. So the last
- * resort of a probe is a read that is refused, because a member catches up with its leader before it refuses. Thread-safe.
+ * resort of a probe, also while the client has no token, is the key of {@code etcdctl endpoint health}: a member catches up with its leader
+ * before it denies that read. Quoin neither audits nor counts this denial, and etcd does not log it. Thread-safe.
  */
 final class Probes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -26,13 +26,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * {@code /health} reads a key from the cluster. A member audits each refusal, so after the first it sends an empty transaction, which
- * needs a leader but no credentials. {@code /proxy/health} also checks that the thread of watches responds.
+ * {@code /health} sends the cluster the read by which a client checks it, whose denial is not audited. A denial still counts as a failed
+ * request in gRPC's metrics, so after the first it sends an empty transaction, which needs a leader but no credentials.
+ * {@code /proxy/health} also checks that the thread of watches responds.
  */
 final class HealthHandler implements HttpHandler {
     static final String PROXY_PATH = "/proxy/health";
-    private static final RangeRequest PROBE =
-            RangeRequest.newBuilder().setKey(Keys.of("a")).setCountOnly(true).build();
+    private static final RangeRequest PROBE = RangeRequest.newBuilder()
+            .setKey(Keys.of("health"))
+            .setRangeEnd(Keys.of("health\0"))
+            .setCountOnly(true)
+            .build();
     private static final int READ_SECONDS_MAX = 1;
     private static final int WATCH_SECONDS_MAX = 3;
 

@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuthorizationFilter implements AutoCloseable {
     private static final int VERIFICATIONS_WAITING_MAX = 10_000;
+    private static final List<String> DENIALS =
+            List.of(EtcdError.USER_EMPTY.text(), EtcdError.PERMISSION_DENIED.text());
 
     private final Authorizer authorizer;
     private final AuthStore store;
@@ -140,8 +142,11 @@ public final class AuthorizationFilter implements AutoCloseable {
         };
     }
 
-    /** Records a refusal that was decided after the call was admitted. */
+    /** Records a refusal. The denial of a health check is the answer that its caller has asked for, but a bad token is always recorded. */
     private MemberException refused(Call call, MemberException refusal) {
+        if (call.isHealthCheck() && DENIALS.contains(refusal.text())) {
+            return refusal;
+        }
         countRefusal();
         audit(authorizer.identity(call.caller()).user(), subject(call), call.method(), call.request(), refusal.text());
         return refusal;

@@ -1,5 +1,6 @@
 package dev.quoin.server.access;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quoin.api.server.Caller;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -22,6 +23,9 @@ public record Call(
         Kind kind,
         Requirement requirement,
         @Nullable CountedWatchStream stream) {
+    private static final ByteString HEALTH = ByteString.copyFromUtf8("health");
+    private static final ByteString AFTER_HEALTH = ByteString.copyFromUtf8("health\0");
+
     public Call(Caller caller, String method, @Nullable Message request, Kind kind, Requirement requirement) {
         this(caller, method, request, kind, requirement, null);
     }
@@ -29,6 +33,17 @@ public record Call(
     public static Call range(Caller caller, String method, RangeRequest request) {
         Kind kind = request.getSerializable() ? Kind.LOCAL_READ : Kind.READ;
         return new Call(caller, method, request, kind, access -> access.read(request.getKey(), request.getRangeEnd()));
+    }
+
+    /**
+     * Whether it only counts the key {@code health}. etcd's API has no linearizable read without a permission, so a client that has none
+     * sends this one, and takes the denial for a sign that the member is current, as {@code etcdctl endpoint health} does.
+     */
+    boolean isHealthCheck() {
+        return request instanceof RangeRequest range
+                && range.getCountOnly()
+                && range.getKey().equals(HEALTH)
+                && range.getRangeEnd().equals(AFTER_HEALTH);
     }
 
     /** How a request is served. */

@@ -132,6 +132,23 @@ class AdmissionTest {
         assertThat(audited).containsExactly("alice|Range|key:\"b\"|" + DENIED);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ""    | ""    | key: 'health' range_end: 'health\\000' count_only: true | false
+            ""    | alice | key: 'health' range_end: 'health\\000' count_only: true | false
+            wrong | ""    | key: 'health' range_end: 'health\\000' count_only: true | true
+            ""    | ""    | key: 'health' range_end: 'health\\000'                  | true
+            ""    | ""    | key: 'health' range_end: 'z' count_only: true           | true
+            ""    | ""    | key: 'b' range_end: 'health\\000' count_only: true      | true
+            """)
+    void aClientsCheckOfTheMemberIsDeniedWithoutARecord(String token, String name, String read, boolean recorded)
+            throws Exception {
+        RangeRequest request = TextFormat.parse(read + " serializable: true", RangeRequest.class);
+        assertThat(admit(Call.range(new Caller(token, name), "Range", request)).failure())
+                .isNotEmpty();
+        assertThat(audited).hasSize(recorded ? 1 : 0);
+    }
+
     @Test
     void aWriteIsRefusedOnlyAfterTheMemberHasCaughtUp() throws Exception {
         RecordedReply<String> refused = admit(put("b"));
