@@ -2,6 +2,7 @@ package dev.quoin.launcher.flags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.release.Releases;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.FlagTable;
 import java.io.IOException;
@@ -21,7 +22,13 @@ class LaunchTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({", 3.5.33", "3.4, 3.4.23", "3.5, 3.5.33", "3.6, 3.6.14", "3.7, 3.7.1"})
+    @CsvSource({
+        "," + Releases.V3_5,
+        "3.4," + Releases.V3_4,
+        "3.5," + Releases.V3_5,
+        "3.6," + Releases.V3_6,
+        "3.7," + Releases.V3_7
+    })
     void printsFourLinesOfVersionAtEachLevel(String level, String version) throws IOException {
         Launched launched = level == null
                 ? Launched.with(directory, "--version")
@@ -37,7 +44,7 @@ class LaunchTest {
     void printsTheVersionOfTheLevelInTheEnvironment() throws IOException {
         Map<String, String> variables = Map.of("ETCD_COMPATIBILITY_LEVEL", "3.7");
         assertThat(Launched.with(directory, variables, List.of("--version")).out())
-                .startsWith("etcd Version: 3.7.1\n");
+                .startsWith("etcd Version: " + Releases.V3_7 + "\n");
         assertThat(Launched.with(directory, variables, List.of("--version", "--compatibility-level=3.4"))
                         .out())
                 .startsWith("etcd Version: 3.4.23\n");

@@ -180,7 +180,7 @@ final class ArchiveScenarioTest extends BackupFixture {
 
     private static ManagedCluster running(String name) {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
-        cluster.create("size: 1\nrepository: registry.example/quoin\nversion: 3.5.33");
+        cluster.create("size: 1\nrepository: registry.example/quoin\nversion: 3.5.0");
         cluster.awaitSteady(1);
         return cluster;
     }

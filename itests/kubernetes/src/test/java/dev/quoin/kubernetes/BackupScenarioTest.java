@@ -24,7 +24,7 @@ final class BackupScenarioTest extends BackupFixture {
     @Test
     void restoresFromS3AfterTheLossOfAllMembersAndAKillOfTheOperator() throws Exception {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "example");
-        cluster.create("size: 3\nrepository: registry.example/quoin\nversion: 3.5.33");
+        cluster.create("size: 3\nrepository: registry.example/quoin\nversion: 3.5.0");
         cluster.awaitSteady(3);
         // More than one part of an upload.
         RangeResponse saved = fill(cluster, 1 << 20);
@@ -114,7 +114,7 @@ final class BackupScenarioTest extends BackupFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.4.23, old", "3.7.1, new"})
+    @CsvSource({"3.4.23, old", "3.7.0, new"})
     void restoresARunningEtcdClusterFromAVolumeAndKeepsItsClaims(String version, String name) throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
         assumeTrue(Node.hasEtcd(version), "run itests/compat/peers/build");
@@ -143,7 +143,7 @@ final class BackupScenarioTest extends BackupFixture {
     @Test
     void leavesTheClusterAloneUnderAQuotaAndGoesBackFromARestoreThatIsStuck() throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "kept");
-        cluster.create("size: 2\nrepository: registry.example/quoin\nversion: 3.5.33\npod: {persistentVolumeClaimSpec: "
+        cluster.create("size: 2\nrepository: registry.example/quoin\nversion: 3.5.0\npod: {persistentVolumeClaimSpec: "
                 + CLAIM + "}");
         cluster.awaitSteady(2);
         String volume = "volume: {path: kept}";
@@ -189,7 +189,7 @@ final class BackupScenarioTest extends BackupFixture {
         cluster.create("""
                 size: 1
                 repository: registry.example/quoin
-                version: 3.6.14
+                version: 3.6.0
                 TLS: {static: {member: {peerSecret: peer, serverSecret: server}, operatorSecret: etcd-client}}
                 """);
         cluster.awaitSteady(1);

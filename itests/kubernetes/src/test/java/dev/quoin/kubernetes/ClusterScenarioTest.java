@@ -31,7 +31,7 @@ final class ClusterScenarioTest {
     static final Kubernetes KUBERNETES = new Kubernetes();
 
     private static final String NAMESPACE = "databases";
-    private static final String QUOIN = "repository: registry.example/quoin\nversion: 3.5.33\n";
+    private static final String QUOIN = "repository: registry.example/quoin\nversion: 3.5.0\n";
     private static final String CLAIMS = """
             pod:
               persistentVolumeClaimSpec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
@@ -136,7 +136,7 @@ final class ClusterScenarioTest {
 
     @Test
     void migratesFromEtcdToQuoinAndBackUnderAWriter() throws IOException {
-        assumeTrue(Node.hasEtcd("3.5.33"), "run itests/compat/peers/build");
+        assumeTrue(Node.hasEtcd("3.5.0"), "run itests/compat/peers/build");
         cluster.create("repository: registry.example/etcd\nversion: 3.4.23\nsize: 3\n" + CLAIMS);
         cluster.awaitSteady(3);
         try (Writer writer = new Writer(cluster)) {
@@ -145,10 +145,10 @@ final class ClusterScenarioTest {
             writer.assertNothingLost();
             assertThat(images()).containsOnly("registry.example/quoin:v3.4.23");
 
-            cluster.patch("{\"repository\":\"registry.example/etcd\",\"version\":\"3.5.33\"}");
+            cluster.patch("{\"repository\":\"registry.example/etcd\",\"version\":\"3.5.0\"}");
             cluster.awaitSteady(3);
             writer.assertNothingLost();
-            assertThat(images()).containsOnly("registry.example/etcd:v3.5.33");
+            assertThat(images()).containsOnly("registry.example/etcd:v3.5.0");
         }
         eventually("the old claims' deletion")
                 .untilAsserted(() -> assertThat(names(cluster.claims())).isEqualTo(names(cluster.pods())));
@@ -170,14 +170,14 @@ final class ClusterScenarioTest {
             cluster.awaitReason("ImagePullBackOff");
             assertThat(names(cluster.pods())).containsAll(old);
 
-            cluster.patch("{\"repository\":\"registry.example/quoin\",\"version\":\"3.6.14\"}");
+            cluster.patch("{\"repository\":\"registry.example/quoin\",\"version\":\"3.6.0\"}");
             cluster.awaitSteady(3);
             writer.assertNothingLost();
         }
-        assertThat(cluster.status().currentVersion()).isEqualTo("3.6.14");
+        assertThat(cluster.status().currentVersion()).isEqualTo("3.6.0");
         assertThat(old)
                 .allSatisfy(member -> assertThat(cluster.events())
-                        .contains("Member Upgraded: Member " + member + " upgraded from 3.5.33 to 3.6.14"));
+                        .contains("Member Upgraded: Member " + member + " upgraded from 3.5.0 to 3.6.0"));
         try (EtcdConnection etcd = cluster.connect()) {
             assertThat(etcd.client()
                             .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())

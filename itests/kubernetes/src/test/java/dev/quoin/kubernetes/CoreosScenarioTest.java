@@ -32,7 +32,7 @@ final class CoreosScenarioTest {
                 spec:
                   containers:
                   - name: etcd-operator
-                    image: registry.example/quoin:v3.5.33
+                    image: registry.example/quoin:v3.5.0
                     command: [etcd-operator, -cluster-wide]
                     env:
                     - {name: MY_POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}

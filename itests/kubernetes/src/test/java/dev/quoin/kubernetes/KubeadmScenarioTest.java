@@ -4,6 +4,7 @@ import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.api.release.Releases;
 import dev.quoin.itests.support.Http;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -64,8 +65,8 @@ final class KubeadmScenarioTest {
         override = blocks.get(2);
         Files.createDirectories(PATCH.getParent());
         kubeadm("init phase certs all", configuration);
-        shell("ctr -n k8s.io images tag --force registry.example/quoin:v3.6.14"
-                + " registry.example/quoin/etcd:3.6.14-quoin.1 registry.example/quoin/etcd:3.7.1-quoin.1");
+        shell("ctr -n k8s.io images tag --force registry.example/quoin:v3.6.0" + " registry.example/quoin/etcd:"
+                + Releases.V3_6 + "-quoin.1 registry.example/quoin/etcd:3.7.0-quoin.1");
     }
 
     @AfterEach
@@ -83,7 +84,7 @@ final class KubeadmScenarioTest {
         stopPod();
 
         Files.writeString(PATCH, patch);
-        startPod(configuration, "3.6.14-quoin.1");
+        startPod(configuration, Releases.V3_6 + "-quoin.1");
         assertThat(etcdctl("put greeting hello")).contains("OK");
         assertThat(KUBERNETES.log(pod(), "etcd")).doesNotContainIgnoringCase("ignor");
         assertThat(shell("kubectl exec -n kube-system etcd-node1 -- ls /etc/kubernetes/pki/etcd")
@@ -108,14 +109,14 @@ final class KubeadmScenarioTest {
 
     @Test
     void replacesEtcdAndGoesBack() throws IOException {
-        assumeTrue(Node.hasEtcd("3.7.1"), "etcd 3.7 is not built");
+        assumeTrue(Node.hasEtcd("3.7.0"), "etcd 3.7 is not built");
         String etcd = configuration.replaceFirst(
-                "(?s)\netcd:.*", "\netcd: {local: {imageRepository: registry.example, imageTag: v3.7.1}}");
-        startPod(etcd, "v3.7.1");
+                "(?s)\netcd:.*", "\netcd: {local: {imageRepository: registry.example, imageTag: v3.7.0}}");
+        startPod(etcd, "v3.7.0");
         etcdctl("put first from-etcd");
 
         Files.writeString(PATCH, patch);
-        startPod(configuration.replace("3.6.14", "3.7.1").replace("\"3.6\"", "\"3.7\""), "3.7.1-quoin.1");
+        startPod(configuration.replace(Releases.V3_6, "3.7.0").replace("\"3.6\"", "\"3.7\""), "3.7.0-quoin.1");
         assertThat(Http.get(METRICS)).contains("\nquoin_server_ready 1");
         assertThat(etcdctl("get first")).contains("from-etcd");
         etcdctl("put second from-quoin");
@@ -123,7 +124,7 @@ final class KubeadmScenarioTest {
         stopPod();
         Files.delete(PATCH);
         KUBERNETES.run(Programs.quoin("etcdutl"), "write-back", "--data-dir=/var/lib/etcd", "--target-version=3.7");
-        startPod(etcd, "v3.7.1");
+        startPod(etcd, "v3.7.0");
         assertThat(etcdctl("get --prefix ''")).contains("from-etcd", "from-quoin");
     }
 
@@ -140,7 +141,7 @@ final class KubeadmScenarioTest {
             eventually("the member")
                     .failFast("the member has exited", () -> !member.isAlive())
                     .until(() -> curl("etcd/peer", "2379/health").contains("\"health\":\"true\""));
-            assertThat(etcdctl("endpoint --cluster status")).contains("3.6.14");
+            assertThat(etcdctl("endpoint --cluster status")).contains(Releases.V3_6);
             assertThat(etcdctl("endpoint --cluster health")).contains("is healthy");
             assertOnlyMembersReachThePeerPort();
             // kubespray takes both backups before each restart, the first one only below etcd 3.6.

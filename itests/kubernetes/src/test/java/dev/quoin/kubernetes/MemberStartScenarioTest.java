@@ -29,7 +29,7 @@ final class MemberStartScenarioTest {
         KUBERNETES.installOperator(NAMESPACE);
         CLUSTER.create("""
                 repository: registry.example/quoin
-                version: 3.5.33
+                version: 3.5.0
                 size: 3
                 unhealthyTimeoutInSecond: %d
                 pod:

@@ -54,7 +54,7 @@ final class PlatformScenarioTest {
                   volumes: [{name: notes, configMap: {name: notes}}]
                   volumeMounts: [{name: notes, mountPath: /etc/notes}]
                   resources: {limits: {memory: 512Mi}}
-                image: registry.example/quoin:v3.5.33
+                image: registry.example/quoin:v3.5.0
                 size: 2
                 TLS: {static: {member: {peerSecret: peer, serverSecret: server}, operatorSecret: client}}
                 deployments:

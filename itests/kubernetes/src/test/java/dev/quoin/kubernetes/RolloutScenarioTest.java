@@ -31,10 +31,10 @@ final class RolloutScenarioTest {
     static final Kubernetes KUBERNETES = new Kubernetes();
 
     private static final String NAMESPACE = "rollouts";
-    private static final String QUOIN = "\"image\":\"" + Kubernetes.IMAGE + ":v3.5.33\"";
+    private static final String QUOIN = "\"image\":\"" + Kubernetes.IMAGE + ":v3.5.0\"";
     private static final String ETCD = """
             repository: registry.example/etcd
-            version: 3.5.33
+            version: 3.5.0
             size: 1
             pod:
               persistentVolumeClaimSpec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
@@ -45,7 +45,7 @@ final class RolloutScenarioTest {
 
     @BeforeAll
     static void installOperator() throws IOException {
-        assumeTrue(Node.hasEtcd("3.5.33"), "run itests/compat/peers/build");
+        assumeTrue(Node.hasEtcd("3.5.0"), "run itests/compat/peers/build");
         KUBERNETES.installOperator(NAMESPACE);
     }
 

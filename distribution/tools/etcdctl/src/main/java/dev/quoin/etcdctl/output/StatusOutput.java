@@ -67,7 +67,10 @@ public record StatusOutput(Printer printer, int level) {
             printer.field("IsLearner", status.getIsLearner());
         }
         printer.field("RaftIndex", status.getRaftIndex());
-        printer.field("RaftTerm", status.getRaftTerm());
+        if (level <= 4) {
+            // Later releases print only the header's term.
+            printer.field("RaftTerm", status.getRaftTerm());
+        }
         if (level >= 4) {
             printer.field("RaftAppliedIndex", status.getRaftAppliedIndex());
             printer.field("Errors", GoText.list(status.getErrorsList()));
