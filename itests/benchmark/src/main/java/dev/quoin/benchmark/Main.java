@@ -2,7 +2,6 @@ package dev.quoin.benchmark;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Objects;
 import java.util.Set;
 
 /** Runs the groups of rows that the command line names. */
@@ -45,7 +44,6 @@ public final class Main {
                 case "--cluster" -> new ClusterRows(pair).run();
                 case "--archive" -> new ArchiveRows(pair).run();
                 case "--proxies" -> new ProxyRows(pair).run();
-                case "--load-tool" -> new LoadToolRows(pair, Objects.requireNonNull(options.loadTool)).run();
                 default -> throw new IllegalArgumentException(group);
             }
         }

@@ -21,9 +21,6 @@ final class Options {
             Path.of(System.getProperty("benchmark.peers", "."), "3.7", "etcd").normalize();
 
     @Nullable
-    Path loadTool;
-
-    @Nullable
     Path chart;
 
     long storeKeys = 300_000;
@@ -57,10 +54,6 @@ final class Options {
                         "--swaps",
                         "--rollout",
                         "--million" -> options.groups.add(arg);
-                case "--load-tool" -> {
-                    options.groups.add("--load-tool");
-                    options.loadTool = Path.of(value);
-                }
                 case "--etcd" -> options.etcd = Path.of(value).toAbsolutePath();
                 case "--chart" -> options.chart = Path.of(value);
                 case "--keys" -> options.storeKeys = Long.parseLong(value);
@@ -118,8 +111,8 @@ final class Options {
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
             Groups of rows; several may be given, and the default is --ordinary --production:
-              --production      three new members with mutual TLS and the driver on both processors; with kube-apiserver
-                                where KUBE_APISERVER names one
+              --production      three new members with mutual TLS and the driver on both processors. The driver is etcd's
+                                tools/benchmark where LOAD_TOOL names it; with kube-apiserver where KUBE_APISERVER names one
               --member          requests to one member; the v2 rows compare with /usr/bin/etcd
               --large           values of 10 kB and 1 MB, and a list of 100 MB
               --store           1.2 GB of objects like those of Kubernetes, once, on both processors: lists and maintenance beside 300
@@ -138,7 +131,6 @@ final class Options {
               --rollout         quoin deploy of the bundle server to three members, beside a rolling restart of etcd
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
               --recipes         the Java client's lock: a crowd of threads, idle candidates of Spring, and two clients beside jetcd's
-              --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
 
             Options:
               --etcd=FILE       the baseline (3.7, from itests/compat/peers/build); may be another Quoin's bin/etcd

@@ -1,5 +1,6 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.benchmark.Driver.Writes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -8,24 +9,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of three members with mutual TLS, which share both processors with the driver. In each round a new cluster of each
- * subject takes the loads in the order of {@link #NAMES}, with clients on all members.
+ * subject takes the loads in the order of {@link #NAMES}, with clients on all members. The driver is etcd's load tool if
+ * {@code LOAD_TOOL} names it, except in the row for Java clients.
  */
 final class ProductionRows {
     private static final List<String> NAMES = List.of(
             "seconds to ready",
             "300 clients: puts a second, the first 10,000",
-            "300 clients: puts a second, the next 100,000",
-            "one client: ms for a put through a follower",
-            "one client: ms for a put at the leader",
-            "seconds until a new member has caught up with 200,000 keys",
+            "300 clients: puts a second, the second 10,000",
+            "300 clients: puts a second, the next 80,000",
+            "one client: median ms for a put through a follower",
+            "one client: median ms for a put at the leader",
+            "seconds until a new member has caught up with 200,000 puts",
             "300 clients: puts a second, after a million",
             "300 clients: p99 in ms, after a million",
+            "300 Java clients: puts a second, after a million",
             "300 clients: transactions of 4 kB a second",
             "8 clients: puts of 100 kB a second",
             "resident MiB of a member after these loads");
 
     private static final int CLIENTS = 300;
     private static final long KEYS = 200_000;
+    private static final Writes PUTS = new Writes(KEYS, Requests.VALUE_BYTES, false);
 
     /** With 30, the send buffer of etcd's leader can overflow on a slow machine, and puts then time out. */
     private static final int LARGE_PUT_CLIENTS = 8;
@@ -33,6 +38,7 @@ final class ProductionRows {
     private final Pair pair;
     private final Options options;
     private final Chart chart = new Chart();
+    private final @Nullable String loadTool = System.getenv("LOAD_TOOL");
 
     ProductionRows(Pair pair) {
         this.pair = pair;
@@ -40,19 +46,27 @@ final class ProductionRows {
     }
 
     void run() throws IOException, InterruptedException {
-        if (!options.smoke) {
-            warmUpDriver();
-        }
         int count = NAMES.size();
         // A row depends on the loads of those before it.
         while (count > 0 && !options.wants(NAMES.get(count - 1))) {
             count--;
         }
         int rows = count;
+        if (!options.smoke) {
+            warmUpDriver();
+        }
+        pair.inTurn(options.rounds, List.of("one client: median ms of the first 600 puts"), subject -> {
+            try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true)) {
+                return new double[] {
+                    driver(cluster)
+                            .send(cluster.members(), 1, PUTS, options.scaled(600))
+                            .p50Millis()
+                };
+            }
+        });
         pair.inTurn(options.rounds, NAMES.subList(0, rows), subject -> {
-            try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true);
-                    Connections to = new Connections(cluster.members(), options.width(30))) {
-                return new Round(subject, cluster, to).figures(rows);
+            try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true)) {
+                return new Round(subject, cluster).figures(rows);
             }
         });
         if (options.chart != null && rows > 1) {
@@ -61,7 +75,11 @@ final class ProductionRows {
         kubernetes(System.getenv("KUBE_APISERVER"));
     }
 
-    /** So that the driver's own compilation, of handshakes too, is in no figure. */
+    private Driver driver(ClusterProcesses cluster) {
+        return loadTool == null ? Driver.java(cluster) : new LoadTool(loadTool);
+    }
+
+    /** So that the Java driver's own compilation, of handshakes too, is in no figure. */
     private void warmUpDriver() throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(pair.etcd(), Options.BOTH_CPUS, true)) {
             for (int i = 0; i < 10; i++) {
@@ -82,27 +100,27 @@ final class ProductionRows {
     private final class Round {
         private final Subject subject;
         private final ClusterProcesses cluster;
-        private final Connections to;
-        private final Load.RequestSource puts = new Requests(options.scaled(KEYS)).putsToEachKey();
         private long served;
 
-        Round(Subject subject, ClusterProcesses cluster, Connections to) {
+        Round(Subject subject, ClusterProcesses cluster) {
             this.subject = subject;
             this.cluster = cluster;
-            this.to = to;
         }
 
         double[] figures(int rows) throws IOException, InterruptedException {
             List<Step> steps = List.of(
                     () -> List.of(cluster.members().get(0).secondsSinceLaunch()),
                     () -> List.of(puts(10_000).perSecond()),
-                    this::nextHundredThousand,
+                    () -> List.of(puts(10_000).perSecond()),
+                    () -> List.of(puts(80_000).perSecond()),
                     () -> List.of(lonePut(cluster.follower()), lonePut(cluster.leader())),
                     this::catchUp,
                     this::afterAMillion,
-                    () -> List.of(measure(to, CLIENTS, new Requests(0, 10_000, 4_000).txns(), 20_000)
+                    () -> List.of(
+                            send(Driver.java(cluster), CLIENTS, PUTS, 100_000).perSecond()),
+                    () -> List.of(send(driver(cluster), CLIENTS, new Writes(10_000, 4_000, true), 20_000)
                             .perSecond()),
-                    () -> List.of(measure(to, LARGE_PUT_CLIENTS, new Requests(0, 1_000, 100_000).puts(), 2_000)
+                    () -> List.of(send(driver(cluster), LARGE_PUT_CLIENTS, new Writes(1_000, 100_000, false), 2_000)
                             .perSecond()),
                     () -> List.of(cluster.sum(member -> member.mebibytes("VmRSS")) / ClusterProcesses.MEMBERS));
             List<Double> figures = new ArrayList<>();
@@ -113,23 +131,14 @@ final class ProductionRows {
             return figures.stream().mapToDouble(Double::doubleValue).toArray();
         }
 
-        private List<Double> nextHundredThousand() throws IOException, InterruptedException {
-            double seconds = 0;
-            for (long count : new long[] {10_000, 30_000, 60_000}) {
-                seconds += count / puts(count).perSecond();
-            }
-            return List.of(100_000 / seconds);
-        }
-
         private double lonePut(ServerProcess member) throws IOException, InterruptedException {
-            try (Connections one = new Connections(member, 1)) {
-                measure(one, 1, puts, 200);
-                return 1e3 / measure(one, 1, puts, 2_000).perSecond();
-            }
+            return driver(cluster)
+                    .send(List.of(member), 1, PUTS, options.scaled(2_000))
+                    .p50Millis();
         }
 
         private List<Double> catchUp() throws IOException, InterruptedException {
-            puts(KEYS - served);
+            puts(200_000 - served);
             return List.of(cluster.addAndCatchUp());
         }
 
@@ -143,17 +152,15 @@ final class ProductionRows {
 
         /** The next part of the chart's curve. */
         private Figures puts(long count) throws IOException, InterruptedException {
-            Figures figures = measure(to, CLIENTS, puts, count);
+            Figures figures = send(driver(cluster), CLIENTS, PUTS, count);
             served += count;
             chart.add(subject.kind(), served, figures.perSecond());
             return figures;
         }
 
-        private Figures measure(Connections through, int clients, Load.RequestSource source, long count)
+        private Figures send(Driver driver, int clients, Writes writes, long count)
                 throws IOException, InterruptedException {
-            Load load = new Load(through.channels(), options.width(clients), source);
-            long scaled = options.scaled(count);
-            return Figures.of(scaled, cluster.run(load, scaled), 0, load.latencies());
+            return driver.send(cluster.members(), options.width(clients), writes, options.scaled(count));
         }
     }
 

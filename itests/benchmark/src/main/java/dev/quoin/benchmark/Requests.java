@@ -20,7 +20,6 @@ final class Requests {
     static final int VALUE_BYTES = 256;
     static final long KEYS = 100_000;
 
-    private static final long PRIME = 123_457;
     private static final MethodDescriptor<byte[], Integer> PUT = Connections.counted(KVGrpc.getPutMethod());
     private static final MethodDescriptor<byte[], Integer> RANGE = Connections.counted(KVGrpc.getRangeMethod());
     private static final MethodDescriptor<byte[], Integer> TXN = Connections.counted(KVGrpc.getTxnMethod());
@@ -54,12 +53,6 @@ final class Requests {
     RequestSource sequentialPuts() {
         AtomicLong sequence = new AtomicLong();
         return number -> put(key(sequence.getAndIncrement() % keySpace));
-    }
-
-    /** Puts that write every key once, in scattered order, before they write any again. */
-    RequestSource putsToEachKey() {
-        AtomicLong sequence = new AtomicLong();
-        return number -> put(key(sequence.getAndIncrement() * PRIME % keySpace));
     }
 
     /** Reads of one key each. */

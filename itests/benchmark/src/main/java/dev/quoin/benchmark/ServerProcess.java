@@ -142,11 +142,8 @@ final class ServerProcess implements AutoCloseable {
 
     /** Processor time used so far: user and system, all threads, and the commands that its start script ran. */
     double cpuSeconds() throws IOException {
-        return cpuSeconds(server.process().toHandle());
-    }
-
-    static double cpuSeconds(ProcessHandle process) throws IOException {
-        String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
+        String stat =
+                Files.readString(Path.of("/proc", Long.toString(server.process().pid()), "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_PER_SECOND;
     }
