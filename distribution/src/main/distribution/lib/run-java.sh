@@ -192,12 +192,15 @@ compiler_options() {
   choose_compiler "$compiler"
   # Both compilers need the same value: the JVM ignores an ahead-of-time cache that was recorded with another.
   default -XX:TypeProfileLevel=0
-  # Much of what a start calls a few hundred times never runs again.
-  default -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=8000
+  # Clients return to a new member at once. Hot methods must not wait for the quick compiler, nor be dropped from its queue.
+  default -XX:Tier3InvocationThreshold=250 -XX:Tier3MinInvocationThreshold=125 -XX:Tier3CompileThreshold=2500 \
+    -XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=5000
   if [ "$compiler" = quick ]; then
-    default -XX:ReservedCodeCacheSize=128m
+    default -XX:CICompilerCount=4 -XX:ReservedCodeCacheSize=128m
     return
   fi
+  # A third of these threads are the quick compiler's. Only the interpreter collects profiles, so it must begin before the threshold.
+  default -XX:CICompilerCount=12 -XX:Tier0ProfilingStartPercentage=50
   default -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
     -XX:Tier4BackEdgeThreshold=1200000 -XX:Tier3DelayOn=0 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000 \
     -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
