@@ -67,7 +67,7 @@ final class ReleaseTest {
      * of the package, it imports up to the next minor version.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8"})
+    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b"})
     void theImportRangesOfEarlierBundlesMatchAnExport(String release) throws IOException {
         List<String> now = new ArrayList<>();
         for (String folder : List.of("api", "rpc", "client")) {
@@ -100,7 +100,7 @@ final class ReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8"})
+    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b"})
     void flagsAndFeaturesKeepTheirNames(String release) throws IOException {
         assertThat(names(
                         "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",

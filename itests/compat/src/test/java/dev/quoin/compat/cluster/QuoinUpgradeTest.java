@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
-import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Tools;
@@ -16,27 +15,39 @@ import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of {@code upgrading-quoin.md}, under load, from the releases that {@code releases/build} takes from the history. */
+/**
+ * The steps of {@code upgrading-quoin.md}, under load, from the last two releases, which {@code releases/build} takes from the history.
+ * {@code ReleasedDataTest} opens the data of the older ones.
+ */
 @Tag("long")
 final class QuoinUpgradeTest {
+    private static final Release LAST = new Release("0c34067b", "1.3.0");
+    private static final Release BEFORE_LAST = new Release("3e71d0c8", "1.2.0");
     private static final String ROOT = "--user=root:root";
-    private static final String UNNUMBERED = "0.1.0-SNAPSHOT";
     private static final String UPDATED_V3 = "(?m)^dev.quoin.v3 .* yes";
     private static final String ROCKSDB = "rocksdb";
     private static final String ROCKSDB_JAR = "backend.rocksdb.jar";
+
+    private record Release(String commit, String version) {
+        Path home() {
+            Path home = Path.of("target/releases", commit).toAbsolutePath();
+            assertThat(home).as("run itests/compat/releases/build %s", commit).isDirectory();
+            return home;
+        }
+    }
 
     @TempDir
     Path directory;
 
     private List<String> engines = List.of("xodus", "mvstore", "memory");
+    private boolean listed;
     private Path earlier;
     private String earlierVersion;
     private Cluster cluster;
@@ -53,47 +64,29 @@ final class QuoinUpgradeTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a66e5eef", "009135ff"})
-    void rollingForwardBackAndForwardAgainLosesNothing(String release) throws Exception {
-        rollForwardBackAndForward(release, UNNUMBERED);
+    @Test
+    void rollingWithOneListFromTheLastReleaseAndBackLosesNothing() throws Exception {
+        listed = true;
+        deployment = new UpgradeDeployment(directory.resolve("deployment"), LAST.home(), ROOT);
+        rollForwardBackAndForward(LAST);
     }
 
     @Test
-    void rollingFromRelease100AndBackLosesNothing() throws Exception {
-        rollForwardBackAndForward("e1b16f58", "1.0.0");
+    void rollingFromTheReleaseBeforeItAndBackLosesNothing() throws Exception {
+        deployment = new UpgradeDeployment(directory.resolve("deployment"), BEFORE_LAST.home(), ROOT);
+        rollForwardBackAndForward(BEFORE_LAST);
     }
 
     @Test
-    void rollingFromRelease110AndBackLosesNothingAndKeepsTheDeployment() throws Exception {
-        deployment = new UpgradeDeployment(directory.resolve("deployment"), home("38322e2e"), ROOT);
-        rollForwardBackAndForward("38322e2e", "1.1.0");
-    }
-
-    @Test
-    void rollingFromRelease120AndBackLosesNothingAndKeepsTheDeployment() throws Exception {
-        deployment = new UpgradeDeployment(directory.resolve("deployment"), home("3e71d0c8"), ROOT);
-        rollForwardBackAndForward("3e71d0c8", "1.2.0");
-    }
-
-    @Test
-    void rollingFromRelease120AndBackOnRocksDbLosesNothing() throws Exception {
+    void rollingOnRocksDbAndBackLosesNothing() throws Exception {
         engines = List.of(ROCKSDB, ROCKSDB, ROCKSDB);
-        rollForwardBackAndForward("3e71d0c8", "1.2.0");
+        rollForwardBackAndForward(BEFORE_LAST);
     }
 
-    private static Path home(String release) {
-        Path home = Path.of("target/releases", release).toAbsolutePath();
-        assertThat(home).as("run itests/compat/releases/build %s", release).isDirectory();
-        return home;
-    }
-
-    private void rollForwardBackAndForward(String release, String version) throws Exception {
-        boolean numbered = !version.equals(UNNUMBERED);
-        String announced = Pattern.quote(numbered ? version : "pre-1.0");
-        earlierVersion = version;
-        earlier = home(release);
-        boolean hasArchiver = Files.exists(earlier.resolve("system/dev/quoin/archive"));
+    private void rollForwardBackAndForward(Release release) throws Exception {
+        String announced = Pattern.quote(release.version());
+        earlierVersion = release.version();
+        earlier = release.home();
         long lease = startCluster();
         Server first = cluster.member(0);
         earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
@@ -103,17 +96,13 @@ final class QuoinUpgradeTest {
         try (load) {
             load.awaitMore();
             String earlyKey = load.acknowledged().iterator().next();
-            if (hasArchiver) {
-                startArchiver(earlier);
-                awaitArchived(earlyKey);
-            }
+            startArchiver(earlier);
+            awaitArchived(earlyKey);
             for (Server member : cluster.members()) {
+                replaceDiskIfLastOfItsRelease(member, earlier, load);
                 restart(member, Distribution.HOME, load);
                 if (member == first) {
                     first.await("two peers of the earlier release", () -> peers(first, announced) == 2);
-                    if (!hasArchiver) {
-                        startArchiver(Distribution.HOME);
-                    }
                 }
             }
             assertUpgraded(first);
@@ -129,10 +118,7 @@ final class QuoinUpgradeTest {
             assertAllMembersHave(load);
 
             for (Server member : cluster.members()) {
-                member.stop();
-                if (!numbered) {
-                    prepareToGoBack(member, release);
-                }
+                replaceDiskIfLastOfItsRelease(member, Distribution.HOME, load);
                 restart(member, earlier, load);
             }
             assertThat(earlierQuoin(first, "bundles")).containsPattern(UPDATED_V3);
@@ -140,14 +126,9 @@ final class QuoinUpgradeTest {
                 deployment.rollBack(earlier, cluster);
             }
 
-            boolean permanent = removeTtl(first);
-            assertThat(permanent).isEqualTo(release.equals("a66e5eef"));
             load.awaitMore();
             for (Server member : cluster.members()) {
                 restart(member, Distribution.HOME, load);
-                assertThat(member.page("/v2/keys/directory?quorum=true"))
-                        .contains("\"dir\":true")
-                        .matches(node -> node.contains("\"ttl\"") != permanent);
             }
         }
         assertAllMembersHave(load);
@@ -179,17 +160,16 @@ final class QuoinUpgradeTest {
         assertThat(member.log())
                 .containsPattern("v3-" + Pattern.quote(earlierVersion) + "(\\.replaces-\\w+)?\\.jar is set aside");
         assertThat(member.quoin("bundles", "--all"))
-                .doesNotContain("0.1.0", "dev.quoin.profiling")
+                .doesNotContain("dev.quoin.profiling")
                 .doesNotContainPattern(UPDATED_V3);
     }
 
     /** One member on each of the engines, with authentication on. Returns a lease. */
     private long startCluster() throws IOException {
-        cluster = Cluster.of(
-                directory,
-                List.of(QUOIN, QUOIN, QUOIN),
-                member -> member.program(earlier.resolve("bin/etcd"))
-                        .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=500"));
+        List<Server.Kind> kinds = List.of(QUOIN, QUOIN, QUOIN);
+        Consumer<Server> setUp = member -> member.program(earlier.resolve("bin/etcd"))
+                .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=500");
+        cluster = listed ? Cluster.listed(directory, kinds, setUp) : Cluster.of(directory, kinds, setUp);
         for (int i = 0; i < engines.size(); i++) {
             cluster.member(i).flags("--storage-backend=" + engines.get(i));
             installEngine(cluster.member(i), earlier);
@@ -227,6 +207,15 @@ final class QuoinUpgradeTest {
         }
     }
 
+    /** With {@code --members}, a member that has lost its disk joins again, although both of its peers run the other release. */
+    private void replaceDiskIfLastOfItsRelease(Server member, Path home, UpgradeLoad load) throws IOException {
+        if (listed && member == cluster.member(2)) {
+            assertThat(member.stop()).isZero();
+            member.wipe();
+            restart(member, home, load);
+        }
+    }
+
     /** RocksDB is a separate jar. The first member keeps that of the earlier release, and the others take that of {@code home}. */
     private void installEngine(Server member, Path home) throws IOException {
         if (engines.contains(ROCKSDB)) {
@@ -238,29 +227,13 @@ final class QuoinUpgradeTest {
         }
     }
 
-    /** Runs the command of {@code early-builds.md}. */
-    private static void prepareToGoBack(Server member, String release) throws IOException {
-        String page = Files.readString(Path.of("../../distribution/early-builds.md"));
-        String command = page.split("To `" + release + "`.*:\n\n", -1)[1].split("\n\n", -1)[0];
-        Program.output("sh", "-c", command.replace("DATA_DIR", member.data().toString()));
-    }
-
-    /** Makes a v2 directory permanent, which only {@code a66e5eef} allows at this cluster version. Returns whether it did. */
-    private static boolean removeTtl(Server member) throws IOException {
-        String url = member.endpoint() + "/v2/keys/directory";
-        String[] form = {"Content-Type", "application/x-www-form-urlencoded"};
-        assertThat(Http.send("PUT", url, "dir=true&ttl=9000", form).statusCode())
-                .isEqualTo(201);
-        return Http.send("PUT", url, "dir=true&ttl=&prevExist=true", form).statusCode() == 200;
-    }
-
     /** Bundles that were built against the earlier API, as its provider and as its consumer, work with this one. */
     private void runEarlierBundles(UpgradeLoad load) throws IOException {
         Server member = cluster.member(2);
         for (String bundle : List.of("backend.memory", "v3.gateway")) {
             assertThat(member.quoin(
                             "bundle", "update", bundle, earlierJar(bundle).toString()))
-                    .contains("replaced by " + earlierVersion.replace("-SNAPSHOT", ""));
+                    .contains("replaced by " + earlierVersion);
             load.awaitMore();
             member.quoin("bundle", "revert", bundle);
         }

@@ -5,18 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
 /**
- * What the releases wrote and built works with this version. Each directory has a snapshot and a compaction, and its member
- * was killed.
+ * What the releases wrote and built works with this version. Each directory has a snapshot and a compaction. Its member was killed, except
+ * that of 1.1.0. {@code QuoinUpgradeTest} runs the last two releases.
  */
 class ReleasedDataTest {
     private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
@@ -63,6 +65,37 @@ class ReleasedDataTest {
         }
         assertThat(directory.resolve("m/member/snap/upgraded")).doesNotExist();
         assertThat(directory.resolve("m/member/snap/state")).content().contains("\nearlier-release-until 0\n");
+    }
+
+    @Test
+    @Tag("long")
+    void opensADirectoryOfRelease100() throws Exception {
+        String root = "--user=root:plum";
+        run("tar", "-xf", RELEASED.resolve("1.0.0.tar.xz").toString());
+        try (Server member = member().embedded().flags("--enable-v2").start()) {
+            assertThat(member.print(root, "endpoint", "hashkv")).contains(", 55959557");
+            assertThat(member.tryPrint("get", "/k1")).contains("user name is empty");
+            member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
+            assertThat(member.print(root, "put", "new", "value")).isEqualTo("OK\n");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void opensADirectoryOfRelease110WithItsDeploymentAndItsArchive() throws Exception {
+        run("tar", "-xf", RELEASED.resolve("1.1.0.tar.xz").toString());
+        String keys = "--deploy-public-keys=" + directory.resolve("deploy.pub");
+        try (Server member = member().flags("--enable-v2", keys).startReady()) {
+            assertThat(member.print("endpoint", "hashkv", "--rev=12036")).contains(", 3954715584");
+            member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
+            assertThat(member.print("put", "new", "value")).isEqualTo("OK\n");
+            assertThat(member.tryPrint("put", "frozen", "value")).contains("not that key");
+        }
+        String from = "--from=" + directory.resolve("archive");
+        assertThat(Tools.quoin("archive", "verify", from).status()).isZero();
+        assertThat(Tools.quoin("archive", "get", from, "--revision=12035", "/kept")
+                        .text())
+                .contains("before");
     }
 
     @Test

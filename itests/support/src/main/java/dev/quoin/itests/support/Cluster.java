@@ -71,6 +71,16 @@ public final class Cluster implements Closeable {
         return new Cluster(directory, logRoot, false, setUp).plan(kinds);
     }
 
+    /** As {@link #of(Path, List, Consumer)}, but the members have {@code --members} in place of {@code --initial-cluster}. */
+    public static Cluster listed(Path directory, List<Server.Kind> kinds, Consumer<Server> setUp) throws IOException {
+        Cluster cluster = new Cluster(directory, LOGS, false, setUp);
+        for (Server.Kind kind : kinds) {
+            cluster.newMember(kind);
+        }
+        cluster.members.forEach(member -> member.listedIn(cluster.initialCluster()));
+        return cluster;
+    }
+
     private Cluster plan(List<Server.Kind> kinds) throws IOException {
         for (Server.Kind kind : kinds) {
             newMember(kind);

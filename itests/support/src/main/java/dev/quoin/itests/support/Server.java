@@ -38,6 +38,7 @@ public final class Server extends ServingProgram {
     private int clientPort = Ports.free();
     private @Nullable String peerUrl;
     private @Nullable String healthUrl;
+    private @Nullable String bootstrapFlag;
     private @Nullable Release release;
     private @Nullable List<String> command;
     private @Nullable List<String> commandLine;
@@ -263,12 +264,17 @@ public final class Server extends ServingProgram {
         List<String> all = new ArrayList<>(List.of("--name=" + name, "--data-dir=" + data));
         all.addAll(List.of("--listen-client-urls=" + endpoint(), "--advertise-client-urls=" + endpoint()));
         all.addAll(List.of("--listen-peer-urls=" + peerUrl(), "--initial-advertise-peer-urls=" + peerUrl()));
-        all.add("--initial-cluster=" + initialCluster());
+        all.add(bootstrapFlag != null ? bootstrapFlag : "--initial-cluster=" + initialCluster());
         // etcd 3.3 has no such flag, and from 3.5 on it is the default.
         if (release == null || release.minor() > 3) {
             all.add("--logger=zap");
         }
         return all;
+    }
+
+    /** Gives it {@code --members} in place of {@code --initial-cluster}. */
+    void listedIn(String members) {
+        bootstrapFlag = "--members=" + members;
     }
 
     /** Its part of {@code --initial-cluster}. */
