@@ -57,6 +57,11 @@
       <artifactId>grpc-netty</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -3,6 +3,7 @@ package dev.quoin.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.env.fixture.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -22,12 +23,12 @@ class AuditFileTest {
     @Test
     void aRecordIsOneBoundedLineWhateverItsText() throws IOException {
         Path file = directory.resolve("audit.log");
-        try (AuditFile log = AuditFile.open(file, new SetClock())) {
+        try (AuditFile log = AuditFile.open(file, new ManualClock())) {
             log.add("a\"\n{", "Put", "k".repeat(5_000), "");
         }
         assertThat(Files.readAllLines(file))
                 .containsExactly(
-                        "{\"ts\":\"2027-01-15T08:00:00Z\",\"user\":\"a\\\"\\n{\",\"action\":\"Put\",\"target\":\""
+                        "{\"ts\":\"2023-11-14T22:13:20Z\",\"user\":\"a\\\"\\n{\",\"action\":\"Put\",\"target\":\""
                                 + "k".repeat(AuditFile.FIELD_CHARS_MAX) + "...\",\"result\":\"ok\"}");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
@@ -36,7 +37,7 @@ class AuditFileTest {
     @Test
     void goesOnInANewFileAfterARename() throws IOException {
         Path file = directory.resolve("audit.log");
-        try (AuditFile log = AuditFile.open(file, new SetClock())) {
+        try (AuditFile log = AuditFile.open(file, new ManualClock())) {
             Files.move(file, directory.resolve("audit.log.1"));
             log.add("root", "UserAdd", "", "");
         }
@@ -45,23 +46,23 @@ class AuditFileTest {
 
     @Test
     void namesTheFlagForAFileThatCannotBeWritten() {
-        assertThatThrownBy(() -> AuditFile.open(directory.resolve("missing/audit.log"), new SetClock()))
+        assertThatThrownBy(() -> AuditFile.open(directory.resolve("missing/audit.log"), new ManualClock()))
                 .hasMessageContaining("--auth-audit-log");
     }
 
     @Test
     void countsTheRecordsOfFailedBatchesInALaterLine() throws Exception {
         Path file = directory.resolve("missing/audit.log");
-        SetClock clock = new SetClock();
+        ManualClock clock = new ManualClock();
         try (AuditFile log = new AuditFile(file, clock)) {
             log.add("root", "UserAdd", "", "");
             log.writeNextBatch();
             Files.createDirectory(directory.resolve("missing"));
 
             log.add("root", "RoleAdd", "", "");
-            clock.broken = true;
+            clock.wallClockFails(true);
             log.writeNextBatch();
-            clock.broken = false;
+            clock.wallClockFails(false);
 
             log.add("root", "AuthEnable", "", "");
             log.writeNextBatch();
@@ -92,7 +93,7 @@ class AuditFileTest {
     @Test
     void endsTheIncompleteLineOfAnEarlierProcess() throws Exception {
         Path file = Files.writeString(directory.resolve("audit.log"), "{\"ts");
-        try (AuditFile log = new AuditFile(file, new SetClock())) {
+        try (AuditFile log = new AuditFile(file, new ManualClock())) {
             log.add("", "A", "", "");
             log.writeNextBatch();
         }
@@ -100,12 +101,12 @@ class AuditFileTest {
     }
 
     private static String line(String action) {
-        return "{\"ts\":\"2027-01-15T08:00:00Z\",\"user\":\"\",\"action\":\"" + action
+        return "{\"ts\":\"2023-11-14T22:13:20Z\",\"user\":\"\",\"action\":\"" + action
                 + "\",\"target\":\"\",\"result\":\"ok\"}\n";
     }
 
     private static AuditFile withRoom(Path file, AtomicInteger room) {
-        return new AuditFile(file, new SetClock()) {
+        return new AuditFile(file, new ManualClock()) {
             @Override
             int writeSome(SeekableByteChannel out, ByteBuffer bytes) throws IOException {
                 if (room.getAndDecrement() <= 0) {

@@ -10,6 +10,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
 import java.util.List;
@@ -178,7 +179,8 @@ class BucketAuthStoreTest {
     }
 
     private AuthStore open() throws IOException {
-        return new BucketAuthStores(new SetClock()).open(buckets.store(), new AuthOptions("simple", 300, 4, false, ""));
+        return new BucketAuthStores(new ManualClock())
+                .open(buckets.store(), new AuthOptions("simple", 300, 4, false, ""));
     }
 
     private String apply(AuthStore member, String entry) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.auth.Identity;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JwtTokensTest {
     private static final Path KEYS = Path.of("src", "test", "resources", "keys");
 
-    private final SetClock clock = new SetClock();
+    private final ManualClock clock = new ManualClock();
 
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.env.fixture.ManualClock;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SimpleTokensTest {
-    private final SetClock clock = new SetClock();
+    private final ManualClock clock = new ManualClock();
     private final SimpleTokens tokens = new SimpleTokens(10, clock);
 
     @Test

@@ -9,21 +9,20 @@ import dev.quoin.itests.support.ConnectProxy;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Key;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Security;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLParameters;
@@ -32,15 +31,10 @@ import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERSequence;
-import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.AfterAll;
@@ -59,14 +53,15 @@ final class ClientTlsTest {
     @TempDir
     static Path files;
 
-    private static KeyPair authority;
+    private static TestCertificate authority;
     private static Server etcd;
     private static int port;
 
     @BeforeAll
     static void start() throws Exception {
         SystemEtcd.assumeInstalled();
-        authority = issue("ca", "EC", true);
+        authority = TestCertificate.authority("ca").selfSigned();
+        write("ca.crt", authority.certificate());
         issue("server", "EC", true);
         issue("sec1", "EC", false);
         issue("pkcs1", "RSA", false);
@@ -87,27 +82,19 @@ final class ClientTlsTest {
         etcd.close();
     }
 
-    private static KeyPair issue(String name, String algorithm, boolean pkcs8) throws Exception {
+    private static void issue(String name, String algorithm, boolean pkcs8) throws Exception {
+        // Only a key of Bouncy Castle names its curve when it is written as SEC 1.
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm, new BouncyCastleProvider());
         generator.initialize(algorithm.equals("EC") ? 256 : 2048);
         KeyPair pair = generator.generateKeyPair();
-        var certificate = new JcaX509v3CertificateBuilder(
-                        new X500Name("CN=ca"),
-                        BigInteger.valueOf(System.nanoTime()).abs(),
-                        Date.from(Instant.now().minusSeconds(3600)),
-                        Date.from(Instant.now().plusSeconds(3600)),
-                        new X500Name("CN=" + name),
-                        pair.getPublic())
-                .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority == null))
-                .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(new GeneralName[] {
-                    new GeneralName(GeneralName.dNSName, "localhost"),
-                    new GeneralName(GeneralName.dNSName, "shop_etcd_1")
-                }))
-                .build(new JcaContentSignerBuilder("SHA256withECDSA")
-                        .build((authority == null ? pair : authority).getPrivate()));
-        write(name + ".crt", certificate);
-        write(name + ".key", pkcs8 ? new JcaPKCS8Generator(pair.getPrivate(), null) : pair.getPrivate());
-        return pair;
+        TestCertificate issued = TestCertificate.named("CN=" + name)
+                .keys(pair)
+                .critical(Extension.basicConstraints, new BasicConstraints(false))
+                .names("localhost", "shop_etcd_1")
+                .by(authority);
+        Key key = pair.getPrivate();
+        write(name + ".crt", issued.certificate());
+        write(name + ".key", pkcs8 ? new PemObject("PRIVATE KEY", key.getEncoded()) : key);
     }
 
     private static void write(String name, Object content) throws IOException {
@@ -203,7 +190,8 @@ final class ClientTlsTest {
         ASN1Encodable[] fields = ASN1Sequence.getInstance(parts[0]).toArray();
         fields[5] = new DERSequence();
         parts[0] = new DERSequence(fields);
-        var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(authority.getPrivate());
+        var signer = new JcaContentSignerBuilder("SHA256withECDSA")
+                .build(authority.keys().getPrivate());
         signer.getOutputStream().write(parts[0].toASN1Primitive().getEncoded());
         parts[2] = new DERBitString(signer.getSignature());
         write(file, new PemObject("CERTIFICATE", new DERSequence(parts).getEncoded()));

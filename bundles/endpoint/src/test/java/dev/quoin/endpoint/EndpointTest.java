@@ -8,6 +8,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.grpc.CallMeters;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -335,7 +336,7 @@ final class EndpointTest {
 
     @Test
     void countsCallsAndBytes() throws Exception {
-        CountingMeters meters = new CountingMeters();
+        RecordingMeters meters = new RecordingMeters();
         String labels = "[grpc_method, Check, grpc_service, grpc.health.v1.Health, grpc_type, unary]";
         try (Running endpoint = new Running(Map.of())) {
             endpoint.metering.use(new CallMeters(meters, true, System::nanoTime));
@@ -360,7 +361,7 @@ final class EndpointTest {
 
     @Test
     void aStreamWhoseClientDropsTheConnectionCountsAsCanceled() throws Exception {
-        CountingMeters meters = new CountingMeters();
+        RecordingMeters meters = new RecordingMeters();
         String labels = "grpc_method, Watch, grpc_service, grpc.health.v1.Health, grpc_type, server_stream]";
         try (Running endpoint = new Running(Map.of());
                 TcpRelay relay = new TcpRelay(endpoint.grpcPort())) {

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.calls.CallScope;
-import dev.quoin.endpoint.tls.TestAuthority;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.tls.Authority;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse.ServingStatus;
@@ -57,13 +57,13 @@ final class EndpointTlsTest {
     @TempDir
     Path directory;
 
-    private TestAuthority authority;
+    private Authority authority;
     private final Map<String, Object> flags = new HashMap<>();
 
     @BeforeEach
     void issue() throws Exception {
-        authority = new TestAuthority(directory);
-        authority.issue("server", "server", "127.0.0.1");
+        authority = Authority.create(directory, "authority");
+        authority.issue("server", "127.0.0.1");
         flags.put("listen-client-urls", "https://127.0.0.1:0");
         flags.put("data-dir", directory.toString());
         flags.put("cert-file", file("server.pem"));
@@ -83,7 +83,7 @@ final class EndpointTlsTest {
         String address = "127.0.0.1:" + Ports.free();
         flags.put("listen-client-urls", "http://" + address + ",https://" + address);
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("client", "root", "127.0.0.1");
+        authority.issueAs("client", "root", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
             assertRejected(NO_CERTIFICATE, () -> get(endpoint, "", HttpClient.Version.HTTP_1_1));
@@ -115,7 +115,7 @@ final class EndpointTlsTest {
     @Test
     void demandsACertificateWhereAuthoritiesAreNamed() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("client", "root", "127.0.0.1");
+        authority.issueAs("client", "root", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
             assertThat(get(endpoint, "client", HttpClient.Version.HTTP_1_1).body())
@@ -128,7 +128,7 @@ final class EndpointTlsTest {
     @Test
     void aCertificateNamesNobodyOnARequestThatAProxyForwarded() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("proxy", "root");
+        authority.issueAs("proxy", "root");
         try (Running endpoint = open()) {
             for (HttpClient.Version version : HttpClient.Version.values()) {
                 HttpClient proxy = client("proxy", version);
@@ -151,9 +151,9 @@ final class EndpointTlsTest {
         flags.put("peer-cert-file", file("server.pem"));
         flags.put("peer-key-file", file("server-key.pem"));
         flags.put("peer-trusted-ca-file", authority.certificate().toString());
-        authority.issue("first", "member", "*.clients.test");
-        authority.issue("second", "member", "*.peers.test");
-        authority.issue("other", "member", "*.others.test");
+        authority.issueAs("first", "member", "*.clients.test");
+        authority.issueAs("second", "member", "*.peers.test");
+        authority.issueAs("other", "member", "*.others.test");
         Files.writeString(directory.resolve("hosts"), "127.0.0.1 a.clients.test a.peers.test\n");
         // The JVM has chosen its own resolver by now, and keeps it.
         assertThat(InetAddress.getByName("localhost").isLoopbackAddress()).isTrue();
@@ -178,7 +178,7 @@ final class EndpointTlsTest {
     @Test
     void sessionReachesTheServices() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("client", "alice");
+        authority.issueAs("client", "alice");
         String[] seen = new String[1];
         try (Running endpoint = open()) {
             endpoint.services.remove(service, () -> "");
@@ -192,8 +192,8 @@ final class EndpointTlsTest {
     @Test
     void refusesARevokedCertificate() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("good", "good");
-        long bad = authority.issue("bad", "bad");
+        authority.issue("good");
+        Authority.Issued bad = authority.issue("bad");
         flags.put("client-crl-file", authority.revoke(bad).toString());
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "good")).isEqualTo(ServingStatus.SERVING);
@@ -205,8 +205,8 @@ final class EndpointTlsTest {
     void refusesAClientWithAnotherCommonName() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
         flags.put("client-cert-allowed-cn", "good");
-        authority.issue("good", "good", "127.0.0.1");
-        authority.issue("bad", "bad", "127.0.0.1");
+        authority.issue("good", "127.0.0.1");
+        authority.issue("bad", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "good")).isEqualTo(ServingStatus.SERVING);
             assertRejected(WRONG_NAME, () -> check(endpoint, "bad"));
@@ -217,8 +217,8 @@ final class EndpointTlsTest {
     void refusesAnotherHostName() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
         flags.put("client-cert-allowed-hostname", "*.example,one.test");
-        authority.issue("good", "good", "one.test", "127.0.0.1");
-        authority.issue("bad", "bad", "two.test", "127.0.0.1");
+        authority.issue("good", "one.test", "127.0.0.1");
+        authority.issue("bad", "two.test", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "good")).isEqualTo(ServingStatus.SERVING);
             assertRejected(WRONG_NAME, () -> check(endpoint, "bad"));
@@ -228,7 +228,7 @@ final class EndpointTlsTest {
     @Test
     void acceptsAClientCertificateOfAnotherAddress() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("app", "app", "127.0.0.9");
+        authority.issue("app", "127.0.0.9");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "app")).isEqualTo(ServingStatus.SERVING);
         }
@@ -236,7 +236,7 @@ final class EndpointTlsTest {
 
     @Test
     void refusesToStartWithTheKeyOfAnotherCertificate() throws Exception {
-        authority.issue("next", "next", "127.0.0.1");
+        authority.issue("next", "127.0.0.1");
         flags.put("key-file", file("next-key.pem"));
         assertThatThrownBy(this::open).hasMessageStartingWith("tls: private key does not match public key");
     }
@@ -245,7 +245,7 @@ final class EndpointTlsTest {
     void keepsTheOldPairUntilCertificateAndKeyMatchAgain() throws Exception {
         try (Running endpoint = open()) {
             X509Certificate before = shown(endpoint);
-            authority.issue("next", "next", "127.0.0.1");
+            authority.issue("next", "127.0.0.1");
             replace("next.pem", "server.pem");
             assertThat(shown(endpoint)).isEqualTo(before);
             replace("next-key.pem", "server-key.pem");
@@ -255,9 +255,9 @@ final class EndpointTlsTest {
 
     @Test
     void rotatesTheTrustedAuthoritiesAlsoForResumedSessions() throws Exception {
-        TestAuthority next = new TestAuthority(Files.createDirectories(directory.resolve("next")));
-        next.issue("client", "new");
-        authority.issue("client", "old");
+        Authority next = Authority.create(directory.resolve("next"), "authority");
+        next.issueAs("client", "new");
+        authority.issueAs("client", "old");
         Files.copy(authority.certificate(), directory.resolve("trusted.pem"));
         flags.put("trusted-ca-file", file("trusted.pem"));
         try (Running endpoint = open()) {
@@ -299,8 +299,8 @@ final class EndpointTlsTest {
         flags.put("peer-trusted-ca-file", authority.certificate().toString());
         flags.put("peer-cert-allowed-cn", "member");
         flags.put("peer-skip-client-san-verification", true);
-        authority.issue("good", "member", "127.0.0.9");
-        authority.issue("bad", "other", "127.0.0.1");
+        authority.issueAs("good", "member", "127.0.0.9");
+        authority.issueAs("bad", "other", "127.0.0.1");
         try (Running endpoint = open()) {
             HttpRequest request = request(endpoint.httpPort(0));
             assertThat(client("good", HttpClient.Version.HTTP_2)
@@ -318,7 +318,7 @@ final class EndpointTlsTest {
     void changedCertificateIsUsedByTheNextConnection() throws Exception {
         try (Running endpoint = open()) {
             X509Certificate before = shown(endpoint);
-            authority.issue("next", "next", "127.0.0.1");
+            authority.issue("next", "127.0.0.1");
             replace("next-key.pem", "server-key.pem");
             replace("next.pem", "server.pem");
             assertThat(shown(endpoint)).isNotEqualTo(before);

@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.grpc.Metering;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
@@ -141,7 +142,7 @@ final class LiveEndpointTest {
 
     @Test
     void metersComeAndGo() {
-        CountingMeters meters = new CountingMeters();
+        RecordingMeters meters = new RecordingMeters();
         endpoint.services().add(new HealthService(), new CallScope());
         endpoint.configure(Running.config(Map.of("listen-client-urls", "http://127.0.0.1:0")));
         endpoint.measure(meters);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.calls.CallScope;
-import dev.quoin.endpoint.tls.TestAuthority;
+import dev.quoin.itests.support.tls.Authority;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,7 +23,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -45,15 +44,15 @@ final class PeerTlsTest {
     Path directory;
 
     private final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private TestAuthority authority;
+    private Authority authority;
 
     @BeforeEach
     void issue() throws Exception {
-        authority = new TestAuthority(directory);
-        authority.issue("a", "member", "127.0.0.1", "a.example");
-        authority.issue("b", "member", "127.0.0.1", "b.example");
-        authority.issue("elsewhere", "member", "192.0.2.1");
-        authority.issue("other", "somebody", "127.0.0.1");
+        authority = Authority.create(directory, "authority");
+        authority.issueAs("a", "member", "127.0.0.1", "a.example");
+        authority.issueAs("b", "member", "127.0.0.1", "b.example");
+        authority.issueAs("elsewhere", "member", "192.0.2.1");
+        authority.issueAs("other", "somebody", "127.0.0.1");
     }
 
     @AfterEach
@@ -120,17 +119,17 @@ final class PeerTlsTest {
 
     @Test
     void aRevokedDiallerIsRefused() throws Exception {
-        long serial = authority.issue("gone", "member", "127.0.0.1");
+        Authority.Issued gone = authority.issueAs("gone", "member", "127.0.0.1");
         Map<String, Object> listener = flags("a");
-        listener.put("peer-crl-file", authority.revoke(serial).toString());
+        listener.put("peer-crl-file", authority.revoke(gone).toString());
         assertThat(dial(listener, flags("b"))).endsWith("hello");
-        assertRejected(revoked(serial), () -> dial(listener, flags("gone")));
+        assertRejected(revoked(gone), () -> dial(listener, flags("gone")));
     }
 
     @Test
     void aStrangersDiallerIsRefused() throws Exception {
-        TestAuthority another = new TestAuthority(Files.createDirectories(directory.resolve("another")));
-        another.issue("b", "member", "127.0.0.1");
+        Authority another = Authority.create(directory.resolve("another"), "authority");
+        another.issueAs("b", "member", "127.0.0.1");
         Map<String, Object> listener = flags("a");
         assertRejected(UNKNOWN_AUTHORITY, () -> dial(listener, flags("another/b")));
         listener.put("peer-trusted-ca-file", another.certificate().toString());
@@ -139,8 +138,8 @@ final class PeerTlsTest {
 
     @Test
     void aStrangersListenerIsRefused() throws Exception {
-        TestAuthority another = new TestAuthority(Files.createDirectories(directory.resolve("another")));
-        another.issue("a", "member", "127.0.0.1");
+        Authority another = Authority.create(directory.resolve("another"), "authority");
+        another.issueAs("a", "member", "127.0.0.1");
         Map<String, Object> listener = flags("another/a");
         assertThatThrownBy(() -> dial(listener, flags("b"))).hasStackTraceContaining("signed by unknown authority");
     }
@@ -153,7 +152,7 @@ final class PeerTlsTest {
         Map<String, Object> listener = flags("a");
         listener.put("peer-cert-allowed-cn", "member");
         assertRejected(WRONG_NAME, () -> dial(listener, tls));
-        authority.issue("other", "member", "127.0.0.1", "a.longer.name.example");
+        authority.issueAs("other", "member", "127.0.0.1", "a.longer.name.example");
         assertThat(dial(listener, tls)).endsWith("hello");
     }
 

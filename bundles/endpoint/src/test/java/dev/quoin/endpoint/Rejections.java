@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.tls.Authority;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,8 +25,8 @@ final class Rejections {
 
     private Rejections() {}
 
-    static String revoked(long serial) {
-        return "certificate serial " + Long.toHexString(serial) + " revoked";
+    static String revoked(Authority.Issued certificate) {
+        return "certificate serial " + certificate.serial().toString(16) + " revoked";
     }
 
     /** Asserts that the call fails, and that a listener has rejected a connection for this reason. */

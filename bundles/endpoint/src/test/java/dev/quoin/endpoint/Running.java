@@ -8,6 +8,7 @@ import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.gocompat.netty.Gate;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ final class Running implements AutoCloseable {
     final PathTable paths = new PathTable(gate);
     final Metering metering = new Metering();
     final ServiceTable services = new ServiceTable(gate, metering::register);
-    private final CountingMeters meters = new CountingMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final Endpoint endpoint;
 
     /** Settings by flag name; listens for clients alone, on a free port of the loopback, unless told otherwise. */

@@ -3,25 +3,15 @@ package dev.quoin.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.api.env.Clock;
 import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.env.fixture.ManualClock;
 import org.junit.jupiter.api.Test;
 
 class PinsTest {
-    private long now;
+    private final ManualClock clock = new ManualClock();
     private int wakes;
     private final Revisions revisions = new Revisions();
-    private final Pins pins = new Pins(revisions, new Clock() {
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-    });
+    private final Pins pins = new Pins(revisions, clock);
 
     @Test
     void holdsACompactionBackUntilTheReadersBelowItHaveGone() throws Exception {
@@ -41,7 +31,7 @@ class PinsTest {
         pins.pin(4);
         revisions.compacted = 5;
         assertThat(pins.admits(5, () -> wakes++)).isFalse();
-        now += Pins.WAIT_NANOS_MAX;
+        clock.advance(Pins.WAIT_NANOS_MAX);
         pins.verify(4);
         assertThat(pins.admits(5, () -> wakes++)).isTrue();
         assertThatThrownBy(() -> pins.verify(4)).isInstanceOf(CompactedException.class);

@@ -4,13 +4,13 @@ import static dev.quoin.mvcc.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.backend.StoreTxn;
-import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.mvcc.values.ValueRing;
 import dev.quoin.mvcc.work.Workers;
 import dev.quoin.rpc.mvccpb.Event;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compactions that overtake watchers. The store's workers run on the test's thread, and its clock is the test's. */
-class WatchersAndCompactionTest implements Clock {
+class WatchersAndCompactionTest {
     /** With keys this long, their deletion is a large revision. */
     private static final String PREFIX = "k".repeat(100_000);
 
@@ -38,8 +38,8 @@ class WatchersAndCompactionTest implements Clock {
 
     private final MapStore store = new MapStore();
     private final Map<String, BooleanSupplier> steps = new HashMap<>();
+    private final ManualClock clock = new ManualClock();
     private KeyValueStore mvcc;
-    private long now;
     private boolean asksAgain;
 
     @AfterEach
@@ -222,7 +222,7 @@ class WatchersAndCompactionTest implements Clock {
         mvcc = KeyValueStore.open(
                 store,
                 new MvccOptions(1_000, 0, 1, keepTombstone),
-                this,
+                clock,
                 Meters.NONE,
                 new ValueRing(1024, 4),
                 new ValueRing(1024, 2),
@@ -239,7 +239,7 @@ class WatchersAndCompactionTest implements Clock {
     }
 
     private void pass(long seconds) {
-        now += TimeUnit.SECONDS.toNanos(seconds);
+        clock.advance(TimeUnit.SECONDS.toNanos(seconds));
         step("quoin-compaction");
     }
 
@@ -251,16 +251,6 @@ class WatchersAndCompactionTest implements Clock {
 
     private boolean step(String worker) {
         return Objects.requireNonNull(steps.get(worker)).getAsBoolean();
-    }
-
-    @Override
-    public long nanos() {
-        return now;
-    }
-
-    @Override
-    public long wallMillis() {
-        return 0;
     }
 
     private final class Client implements WatchListener {

@@ -8,6 +8,7 @@ import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.http.FaultRelay;
@@ -56,7 +57,7 @@ class IssuerFaultsTest {
             assertThat(refresh(cache)).isFalse();
             int before = fetches;
             for (int second = 0; second < 600; second++) {
-                clock.pass(Duration.ofSeconds(1).toNanos());
+                clock.pass(Duration.ofSeconds(1));
                 cache.refresh();
                 assertThat(keyIds(cache)).containsExactly(known);
             }
@@ -83,7 +84,7 @@ class IssuerFaultsTest {
     /** Lets one fetch become due, and returns whether it has succeeded. */
     private boolean refresh(KeyCache cache) {
         int before = successes;
-        clock.pass(KeyCache.REFRESH_NANOS);
+        clock.advance(KeyCache.REFRESH_NANOS);
         cache.refresh();
         return successes > before;
     }

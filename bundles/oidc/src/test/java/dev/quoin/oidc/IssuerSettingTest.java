@@ -6,6 +6,7 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,7 +91,7 @@ class IssuerSettingTest implements IssuerSetting.Listener {
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             setting.update("audience=etcd,url=http://127.0.0.1:" + silent.getLocalPort());
             assertThat(unready).contains("waiting");
-            clock.pass(Duration.ofSeconds(5).toNanos());
+            clock.pass(Duration.ofSeconds(5));
             Await.until("readiness", () -> unready.isEmpty());
             assertThat(setting.failingIssuers()).isEmpty();
         }

@@ -10,6 +10,7 @@ import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
+import dev.quoin.env.fixture.ManualClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class KeyCacheTest {
         assertThat(fetches).isEqualTo(1);
 
         published = "second";
-        clock.pass(KeyCache.PAUSE_NANOS);
+        clock.advance(KeyCache.PAUSE_NANOS);
         assertThat(has("first")).isTrue();
         assertThat(fetches).isEqualTo(1);
         assertThat(has("second")).isTrue();
@@ -46,11 +47,11 @@ class KeyCacheTest {
     void aWithdrawnKeyEndsWithTheNextRefresh() throws Exception {
         cache.refresh();
         published = "second";
-        clock.pass(KeyCache.REFRESH_NANOS - 1);
+        clock.advance(KeyCache.REFRESH_NANOS - 1);
         cache.refresh();
         assertThat(has("first")).isTrue();
 
-        clock.pass(1);
+        clock.advance(1);
         cache.refresh();
         assertThat(has("first")).isFalse();
     }
@@ -59,14 +60,14 @@ class KeyCacheTest {
     void knownKeysServeThroughAnOutageWhoseEndIsNoticedSoon() throws Exception {
         cache.refresh();
         published = "";
-        clock.pass(DAYS.toNanos(30));
+        clock.advance(DAYS.toNanos(30));
         cache.refresh();
         assertThat(has("first")).isTrue();
         assertThatThrownBy(() -> has("second")).isInstanceOf(KeySourceException.class);
         assertThat(fetches).isEqualTo(2);
 
         published = "second";
-        clock.pass(KeyCache.PAUSE_NANOS);
+        clock.advance(KeyCache.PAUSE_NANOS);
         cache.refresh();
         assertThat(has("first")).isFalse();
     }
@@ -76,7 +77,7 @@ class KeyCacheTest {
         cache.refresh();
         hangs = true;
         for (int i = 0; i < 2; i++) {
-            clock.pass(KeyCache.REFRESH_NANOS);
+            clock.advance(KeyCache.REFRESH_NANOS);
             cache.refresh();
         }
         assertThat(has("first")).isTrue();
@@ -94,14 +95,14 @@ class KeyCacheTest {
             if (fetches > attempts.size()) {
                 attempts.add(second);
             }
-            clock.pass(SECONDS.toNanos(1));
+            clock.advance(SECONDS.toNanos(1));
         }
         assertThat(attempts).containsExactly(0, 5, 15, 35, 75, 135, 195);
         assertThat(failures.sum()).isEqualTo(7);
         assertThat(cache.problem().orElseThrow()).contains("connection refused");
 
         published = "first";
-        clock.pass(KeyCache.RETRY_NANOS_MAX);
+        clock.advance(KeyCache.RETRY_NANOS_MAX);
         cache.refresh();
         assertThat(cache.problem()).isEmpty();
     }

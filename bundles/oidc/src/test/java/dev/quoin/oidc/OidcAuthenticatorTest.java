@@ -1,6 +1,6 @@
 package dev.quoin.oidc;
 
-import static dev.quoin.oidc.ManualClock.START_SECONDS;
+import static dev.quoin.env.fixture.ManualClock.START_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +24,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
@@ -83,9 +84,9 @@ class OidcAuthenticatorTest {
         assertThat(check(byPeople(JWSAlgorithm.PS384, person())).map(Authentication::user))
                 .contains("alice@example.com");
 
-        clock.pass(SECONDS.toNanos(3_600) - 1);
+        clock.advance(SECONDS.toNanos(3_600) - 1);
         assertThat(check(token)).isPresent();
-        clock.pass(1);
+        clock.advance(1);
         assertThat(check(token)).isEmpty();
     }
 
@@ -147,12 +148,12 @@ class OidcAuthenticatorTest {
     @Test
     void followsARotationAndOutlastsAnOutage() throws Exception {
         robots.publish(otherKey);
-        clock.pass(KeyCache.PAUSE_NANOS);
+        clock.advance(KeyCache.PAUSE_NANOS);
         awaitAccepted(sign(otherKey, robot()));
         assertThat(check(sign(robotKey, robot()))).isEmpty();
 
         robots.pages.clear();
-        clock.pass(KeyCache.REFRESH_NANOS);
+        clock.advance(KeyCache.REFRESH_NANOS);
         assertThatThrownBy(() -> check(sign(robotKey, robot())))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot be fetched");
@@ -162,7 +163,7 @@ class OidcAuthenticatorTest {
     @Test
     void aKeySetWithoutAUsableKeyWithdrawsAllAndIsReported() throws Exception {
         robots.publish();
-        clock.pass(KeyCache.REFRESH_NANOS);
+        clock.advance(KeyCache.REFRESH_NANOS);
         Await.until("the problem", () -> !authenticator.problems().isEmpty());
         assertAllDeclined(sign(robotKey, robot()));
     }

@@ -18,6 +18,8 @@ import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
@@ -44,10 +46,8 @@ import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.apply.UnknownEntryException;
 import dev.quoin.server.config.LevelSettings;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -110,7 +110,7 @@ class AppliedEntriesTest {
                             new TxnApplier(() -> state.keyValues, headers, () -> false)),
                     new Waiting(),
                     new NoEvents(),
-                    new SlowRequests(clock, new CountedMeters(), 100));
+                    new SlowRequests(clock, new RecordingMeters(), 100));
         }
 
         @Nullable

@@ -7,13 +7,13 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.backend.MemoryBackends;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.itests.support.Await;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.config.MemberDependencies;
-import dev.quoin.server.fixture.CountedMeters;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.WiredPeers;
 import java.lang.reflect.Proxy;
@@ -72,7 +72,7 @@ final class FirstElectionTest {
         settings.put("initial$_$election$_$tick$_$advance", advance);
         CrashableDisk disk = new CrashableDisk();
         MemberDependencies usual =
-                WiredMember.dependencies(disk, network, MemoryBackends.on(disk), new CountedMeters());
+                WiredMember.dependencies(disk, network, MemoryBackends.on(disk), new RecordingMeters());
         MemberDependencies dependencies = new MemberDependencies(
                 counted(Rafts.class, usual.rafts()),
                 usual.logs(),

@@ -3,14 +3,14 @@ package dev.quoin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.AllowedEntries;
@@ -139,7 +139,7 @@ class MemberPublisherTest {
 
     private MemberPublisher publication(CompatibilityLevel level) {
         Headers headers = new Headers(3, ScriptedLoop.ID, () -> 2);
-        proposals = new Proposing(scripted, membership, clock, sizes(), level, new CountedMeters()).proposals;
+        proposals = new Proposing(scripted, membership, clock, sizes(), level, new RecordingMeters()).proposals;
         return new MemberPublisher(OPTIONS, headers, membership, proposals, new AllowedEntries(membership, level));
     }
 

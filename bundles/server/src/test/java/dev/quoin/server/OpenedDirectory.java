@@ -3,6 +3,7 @@ package dev.quoin.server;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Disk;
 import dev.quoin.env.SystemClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.server.bootstrap.BootException;
@@ -10,7 +11,6 @@ import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
@@ -39,7 +39,7 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
                 new ReplicatedTrees(clock),
                 disk,
                 clock,
-                new CountedMeters(),
+                new RecordingMeters(),
                 null,
                 null,
                 new Random(0),

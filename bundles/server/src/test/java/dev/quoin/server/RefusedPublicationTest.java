@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.AllowedEntries;
@@ -88,7 +88,7 @@ class RefusedPublicationTest {
 
     private MemberPublisher publication(CompatibilityLevel level) {
         RequestSizes sizes = new RequestSizes(1 << 20, () -> Integer.MAX_VALUE);
-        proposals = new Proposing(scripted, members.membership, clock, sizes, level, new CountedMeters()).proposals;
+        proposals = new Proposing(scripted, members.membership, clock, sizes, level, new RecordingMeters()).proposals;
         Headers headers = new Headers(3, ScriptedLoop.ID, () -> 2);
         return new MemberPublisher(
                 MemberPublisherTest.OPTIONS,

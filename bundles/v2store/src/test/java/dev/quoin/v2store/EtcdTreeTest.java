@@ -13,6 +13,7 @@ import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import java.io.IOException;

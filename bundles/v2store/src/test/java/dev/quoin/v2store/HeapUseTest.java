@@ -7,6 +7,7 @@ import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Growth;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.env.fixture.ManualClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.env.fixture.RecordingMeters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ class TreeTest {
 
     @Test
     void expirationsGoInTimeOrderAndDirectoriesWithAllTheyHold() throws V2Exception {
-        long now = TimeUnit.MILLISECONDS.toNanos(clock.wallMillis);
+        long now = TimeUnit.MILLISECONDS.toNanos(clock.wallMillis());
         tree.set("/1/late", false, "x", now + 20, false);
         tree.set("/1/d", true, "", now + 10, false);
         tree.set("/1/d/child", false, "x", now + 15, false);
@@ -65,7 +66,7 @@ class TreeTest {
 
     @Test
     void refreshKeepsTheValue() throws V2Exception {
-        long now = TimeUnit.MILLISECONDS.toNanos(clock.wallMillis);
+        long now = TimeUnit.MILLISECONDS.toNanos(clock.wallMillis());
         tree.set("/1/k", false, "value", 0, false);
         V2Node refreshed = tree.update("/1/k", "", now + 1_500_000_000L, true).node();
         assertThat(refreshed.value()).isEqualTo("value");

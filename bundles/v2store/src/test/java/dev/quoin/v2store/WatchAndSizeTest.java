@@ -8,6 +8,7 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.env.fixture.ManualClock;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

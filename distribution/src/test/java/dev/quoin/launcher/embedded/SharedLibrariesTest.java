@@ -3,6 +3,7 @@ package dev.quoin.launcher.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.itests.support.TestJar;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.process.ServerFramework;
@@ -12,9 +13,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Constants;
@@ -52,10 +50,7 @@ class SharedLibrariesTest {
     private URL bundle(BundleEntry entry, String exported) throws IOException, Refusal {
         Path jar = FeatureList.jar(home, entry.url());
         Files.createDirectories(jar.getParent());
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().putValue(Constants.EXPORT_PACKAGE, exported);
-        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        TestJar.plain().header(Constants.EXPORT_PACKAGE, exported).write(jar);
         return jar.toUri().toURL();
     }
 }

@@ -1,15 +1,12 @@
 package dev.quoin.launcher.framework;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.TestJar;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,10 +39,7 @@ class ClassPathBundlesTest {
     }
 
     private static Bundle install(Framework framework, String name, String header) throws Exception {
-        String manifest = "Manifest-Version: 1.0\nBundle-ManifestVersion: 2\nBundle-SymbolicName: %s\n%s\n"
-                .formatted(name, header);
-        ByteArrayOutputStream jar = new ByteArrayOutputStream();
-        new JarOutputStream(jar, new Manifest(new ByteArrayInputStream(manifest.getBytes(UTF_8)))).close();
-        return framework.getBundleContext().installBundle(name, new ByteArrayInputStream(jar.toByteArray()));
+        byte[] jar = TestJar.bundle(name).headerLines(header).bytes();
+        return framework.getBundleContext().installBundle(name, new ByteArrayInputStream(jar));
     }
 }

@@ -3,10 +3,10 @@ package dev.quoin.launcher.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.TestJar;
 import dev.quoin.launcher.DistributionCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,9 +15,6 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -288,20 +285,12 @@ class CustomDistributionTest {
 
     /** {@code headers} are names and values in turn. */
     private static Path jar(Path jar, String symbolicName, String version, String... headers) throws IOException {
-        Manifest manifest = new Manifest();
-        Attributes attributes = manifest.getMainAttributes();
-        attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        attributes.putValue("Bundle-SymbolicName", symbolicName);
-        attributes.putValue("Bundle-Version", version);
-        attributes.putValue("Bundle-ManifestVersion", "2");
+        TestJar bundle = TestJar.bundle(symbolicName, version);
         for (int i = 0; i < headers.length; i += 2) {
-            attributes.putValue(headers[i], headers[i + 1]);
+            bundle.header(headers[i], headers[i + 1]);
         }
         Files.createDirectories(jar.getParent());
-        try (OutputStream file = Files.newOutputStream(jar)) {
-            new JarOutputStream(file, manifest).close();
-        }
-        return jar;
+        return bundle.write(jar);
     }
 
     private static String text(ByteArrayOutputStream stream) {

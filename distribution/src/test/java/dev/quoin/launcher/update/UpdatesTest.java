@@ -2,6 +2,7 @@ package dev.quoin.launcher.update;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.TestJar;
 import dev.quoin.launcher.flags.Refusal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,11 +106,7 @@ final class UpdatesTest {
     }
 
     private static void writeBundle(Path file, String version) throws IOException {
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes().putValue("Bundle-SymbolicName", "dev.quoin.v3;singleton:=true");
-        manifest.getMainAttributes().putValue("Bundle-Version", version);
-        new JarOutputStream(Files.newOutputStream(file), manifest).close();
+        TestJar.bundle("dev.quoin.v3;singleton:=true", version).write(file);
     }
 
     private void start() throws Refusal {

@@ -2,7 +2,7 @@ package dev.quoin.endpoint.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.endpoint.CountingMeters;
+import dev.quoin.env.fixture.RecordingMeters;
 import io.grpc.Metadata;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +10,7 @@ class ClientVersionsTest {
 
     private static final String NAME = "etcd_server_client_requests_total";
 
-    private final CountingMeters meters = new CountingMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final ClientVersions versions = new ClientVersions(meters);
 
     @Test

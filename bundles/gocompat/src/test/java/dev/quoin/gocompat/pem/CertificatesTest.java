@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.gocompat.asn1.DerValue;
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.io.ByteArrayInputStream;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -14,15 +14,8 @@ import java.security.Security;
 import java.security.SignatureException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,8 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificatesTest {
     @Test
     void readsOneWithoutASubject() throws Exception {
-        KeyPair key = KeyPairGenerator.getInstance("EC").generateKeyPair();
-        byte[] der = withoutSubject(key);
+        TestCertificate issuer = TestCertificate.authority("ca").selfSigned();
+        KeyPair key = issuer.keys();
+        byte[] der = withoutSubject(issuer);
         X509Certificate certificate = Certificates.parse(der);
         assertThat(certificate.getEncoded()).isEqualTo(der);
         assertThat(certificate.getSubjectX500Principal().getName()).isEmpty();
@@ -51,18 +45,11 @@ class CertificatesTest {
     }
 
     /** The builder would mark the names as critical, which the JDK accepts. */
-    private static byte[] withoutSubject(KeyPair key) throws Exception {
-        var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(key.getPrivate());
-        Date now = Date.from(Instant.now());
-        List<DerValue> parts = DerValue.of(new JcaX509v3CertificateBuilder(
-                                new X500Name("CN=ca"), BigInteger.ONE, now, now, new X500Name("CN=x"), key.getPublic())
-                        .addExtension(
-                                Extension.subjectAlternativeName,
-                                false,
-                                new GeneralNames(new GeneralName(GeneralName.dNSName, "localhost")))
-                        .build(signer)
-                        .getEncoded())
-                .elements();
+    private static byte[] withoutSubject(TestCertificate issuer) throws Exception {
+        var signer = new JcaContentSignerBuilder("SHA256withECDSA")
+                .build(issuer.keys().getPrivate());
+        TestCertificate named = TestCertificate.named("CN=x").names("localhost").by(issuer);
+        List<DerValue> parts = DerValue.of(named.certificate().getEncoded()).elements();
         List<DerValue> fields = parts.get(0).elements();
         fields.set(5, DerValue.sequence(List.of()));
         parts.set(0, DerValue.sequence(fields));

@@ -2,6 +2,7 @@ package dev.quoin.gocompat.x509;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.tls.TestCertificate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,7 +29,8 @@ class CertificateNamesTest {
             ip:2001:db8::1        | 2001:db8::1 | true
             """)
     void coversOnlyTheHostsThatItsAlternativeNamesMatch(String name, String host, boolean covered) throws Exception {
-        Issued issued = Issued.named("CN=common.test").names(name).selfSigned();
+        TestCertificate issued =
+                TestCertificate.named("CN=common.test").criticalNames(name).selfSigned();
         assertThat(CertificateNames.covers(issued.certificate(), host)).isEqualTo(covered);
     }
 
@@ -38,7 +40,7 @@ class CertificateNamesTest {
             value = {"CN=alice,O=root | alice", "CN=root,CN=alice | alice", "O=a\\,CN\\=root | ''"})
     void theUserIsTheLastCommonName(String subject, String user) throws Exception {
         assertThat(CertificateNames.commonName(
-                        Issued.named(subject).selfSigned().certificate()))
+                        TestCertificate.named(subject).selfSigned().certificate()))
                 .isEqualTo(user);
     }
 }

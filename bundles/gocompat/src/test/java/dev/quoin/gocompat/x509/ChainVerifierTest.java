@@ -1,11 +1,11 @@
 package dev.quoin.gocompat.x509;
 
-import static dev.quoin.gocompat.x509.Issued.authority;
-import static dev.quoin.gocompat.x509.Issued.named;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.math.BigInteger;
 import java.security.cert.CertificateException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,10 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ChainVerifierTest {
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final String ACCEPTED = "accepted";
     private static final String UNKNOWN = "x509: certificate signed by unknown authority";
 
-    private Issued root;
+    private TestCertificate root;
 
     @BeforeEach
     void issueRoot() throws Exception {
@@ -36,9 +37,9 @@ class ChainVerifierTest {
 
     @Test
     void findsThePathThroughIntermediatesInAnyOrder() throws Exception {
-        Issued upper = authority("CN=upper").signedBy(root);
-        Issued lower = authority("CN=lower").signedBy(upper);
-        Issued leaf = leaf().signedBy(lower);
+        TestCertificate upper = authority("CN=upper").by(root);
+        TestCertificate lower = authority("CN=lower").by(upper);
+        TestCertificate leaf = leaf().by(lower);
         assertThat(verdict(leaf, lower, upper)).isEqualTo(ACCEPTED);
         assertThat(verdict(leaf, upper, root, lower)).isEqualTo(ACCEPTED);
         assertThat(verdict(leaf, lower)).isEqualTo(UNKNOWN);
@@ -46,14 +47,14 @@ class ChainVerifierTest {
 
     @Test
     void trustsNoAuthorityThatIsOnlyPresented() throws Exception {
-        Issued own = authority("CN=own").selfSigned();
-        assertThat(verdict(leaf().signedBy(own), own, root)).isEqualTo(UNKNOWN);
+        TestCertificate own = authority("CN=own").selfSigned();
+        assertThat(verdict(leaf().by(own), own, root)).isEqualTo(UNKNOWN);
         assertThat(verdict(own)).isEqualTo(UNKNOWN);
     }
 
     @Test
     void refusesAnAuthorityThatHasOnlyTheNameOfTheRoot() throws Exception {
-        assertThat(verdict(leaf().signedBy(authority("CN=root").selfSigned())))
+        assertThat(verdict(leaf().by(authority("CN=root").selfSigned())))
                 .startsWith(UNKNOWN)
                 .contains("candidate authority certificate \"root\"");
     }
@@ -62,20 +63,20 @@ class ChainVerifierTest {
     void acceptsACertificateThatIsItselfTrustedUntilItExpires() throws Exception {
         root = leaf().selfSigned();
         assertThat(verdict(root)).isEqualTo(ACCEPTED);
-        root = leaf().shiftedBy(-61).selfSigned();
+        root = shifted(leaf(), -61).selfSigned();
         assertThat(verdict(root)).contains("has expired");
     }
 
     @Test
     void acceptsANewKeyOfTheRootThatTheOldOneHasSigned() throws Exception {
-        Issued next = authority("CN=root").signedBy(root);
-        assertThat(verdict(leaf().signedBy(next), next)).isEqualTo(ACCEPTED);
+        TestCertificate next = authority("CN=root").by(root);
+        assertThat(verdict(leaf().by(next), next)).isEqualTo(ACCEPTED);
     }
 
     @ParameterizedTest
     @CsvSource({"-61, is after", "-60, accepted", "60, accepted", "61, is before"})
     void checksTheDatesOfEveryCertificateOfThePath(long seconds, String expected) throws Exception {
-        assertAtEveryPosition(authority("CN=dated").shiftedBy(seconds), expected);
+        assertAtEveryPosition(shifted(authority("CN=dated"), seconds), expected);
     }
 
     @ParameterizedTest
@@ -86,35 +87,36 @@ class ChainVerifierTest {
     })
     void checksTheUsageOfEveryCertificateOfThePath(String usage, String expected) throws Exception {
         var usages = new DERSequence(new ASN1ObjectIdentifier(usage));
-        assertAtEveryPosition(authority("CN=limited").with(Extension.extendedKeyUsage, usages), expected);
+        assertAtEveryPosition(authority("CN=limited").critical(Extension.extendedKeyUsage, usages), expected);
     }
 
     @Test
     void refusesCriticalExtensionsThatItCannotEnforce() throws Exception {
-        for (Issued.Draft draft : List.of(
-                authority("CN=a").with(new ASN1ObjectIdentifier("1.2.3.4"), new DERSequence()),
-                authority("CN=a").with(Extension.policyConstraints, new PolicyConstraints(BigInteger.ZERO, null)),
-                authority("CN=a").names("directory:CN=b"),
+        for (TestCertificate.Builder draft : List.of(
+                authority("CN=a").critical(new ASN1ObjectIdentifier("1.2.3.4"), new DERSequence()),
+                authority("CN=a").critical(Extension.policyConstraints, new PolicyConstraints(BigInteger.ZERO, null)),
+                authority("CN=a").criticalNames("directory:CN=b"),
                 constrained(true, "directory:CN=b"),
                 constrained(false, "directory:CN=b"))) {
             assertAtEveryPosition(draft, "unhandled critical extension");
         }
         assertAtEveryPosition(
-                authority("CN=a").with(Extension.policyConstraints, new PolicyConstraints(null, BigInteger.ZERO)),
+                authority("CN=a").critical(Extension.policyConstraints, new PolicyConstraints(null, BigInteger.ZERO)),
                 ACCEPTED);
     }
 
     @Test
     void aClientCannotIssueCertificates() throws Exception {
-        Issued client = named("CN=client").names("dns:client.test").signedBy(root);
+        TestCertificate client =
+                named("CN=client").criticalNames("dns:client.test").by(root);
         assertThat(verdict(client)).isEqualTo(ACCEPTED);
-        assertThat(verdict(leaf().signedBy(client), client)).contains("parent certificate cannot sign");
+        assertThat(verdict(leaf().by(client), client)).contains("parent certificate cannot sign");
     }
 
     @Test
     void aCertificateOfVersion1IssuesOthersOnlyAsARoot() throws Exception {
-        Issued old = named("CN=old").signedBy(root);
-        Issued leaf = leaf().signedBy(old);
+        TestCertificate old = named("CN=old").by(root);
+        TestCertificate leaf = leaf().by(old);
         assertThat(verdict(leaf, old)).contains("not authorized to sign other certificates");
         root = old;
         assertThat(verdict(leaf)).isEqualTo(ACCEPTED);
@@ -124,20 +126,20 @@ class ChainVerifierTest {
     @CsvSource({KeyUsage.keyCertSign + ", accepted", KeyUsage.cRLSign + ", parent certificate cannot sign"})
     void anAuthorityNeedsAKeyThatMaySignCertificates(int usage, String expected) throws Exception {
         root = authority("CN=root")
-                .with(Extension.keyUsage, new KeyUsage(usage))
+                .critical(Extension.keyUsage, new KeyUsage(usage))
                 .selfSigned();
-        assertThat(verdict(leaf().signedBy(root))).contains(expected);
+        assertThat(verdict(leaf().by(root))).contains(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"0, too many intermediates", "1, accepted"})
     void anAuthorityLimitsTheIntermediatesBelowIt(int allowed, String expected) throws Exception {
-        Issued upper = named("CN=upper")
-                .with(Extension.basicConstraints, new BasicConstraints(allowed))
-                .signedBy(root);
-        Issued lower = authority("CN=lower").signedBy(upper);
-        assertThat(verdict(leaf().signedBy(upper), upper)).isEqualTo(ACCEPTED);
-        assertThat(verdict(leaf().signedBy(lower), lower, upper)).contains(expected);
+        TestCertificate upper = named("CN=upper")
+                .critical(Extension.basicConstraints, new BasicConstraints(allowed))
+                .by(root);
+        TestCertificate lower = authority("CN=lower").by(upper);
+        assertThat(verdict(leaf().by(upper), upper)).isEqualTo(ACCEPTED);
+        assertThat(verdict(leaf().by(lower), lower, upper)).contains(expected);
     }
 
     @ParameterizedTest
@@ -151,19 +153,20 @@ class ChainVerifierTest {
         "768, SHA256withRSA, 768-bit keys are insecure"
     })
     void refusesWeakKeysAndSignatures(int bits, String algorithm, String expected) throws Exception {
-        root = authority("CN=rsa").rsaKey(bits).signedBy(root);
-        assertThat(verdict(leaf().algorithm(algorithm).signedBy(root))).contains(expected);
+        root = authority("CN=rsa").key("RSA", bits).by(root);
+        assertThat(verdict(leaf().algorithm(algorithm).by(root))).contains(expected);
     }
 
     @Test
     void givesUpAfterAHundredSignatures() throws Exception {
-        Issued issuer = authority("CN=issuer").signedBy(root);
-        Issued decoy = named("CN=issuer").names("dns:decoy.test").selfSigned();
-        List<Issued> chain = new ArrayList<>(List.of(leaf().signedBy(issuer), issuer));
+        TestCertificate issuer = authority("CN=issuer").by(root);
+        TestCertificate decoy =
+                named("CN=issuer").criticalNames("dns:decoy.test").selfSigned();
+        List<TestCertificate> chain = new ArrayList<>(List.of(leaf().by(issuer), issuer));
         chain.addAll(1, Collections.nCopies(98, decoy));
-        assertThat(verdict(chain.toArray(Issued[]::new))).isEqualTo(ACCEPTED);
+        assertThat(verdict(chain.toArray(TestCertificate[]::new))).isEqualTo(ACCEPTED);
         chain.add(1, decoy);
-        assertThat(verdict(chain.toArray(Issued[]::new))).contains("signature check attempts limit");
+        assertThat(verdict(chain.toArray(TestCertificate[]::new))).contains("signature check attempts limit");
     }
 
     @ParameterizedTest
@@ -195,9 +198,9 @@ class ChainVerifierTest {
             String base, String name, boolean ifPermitted, boolean ifExcluded) throws Exception {
         for (boolean permits : List.of(true, false)) {
             root = constrained(permits, base).selfSigned();
-            Issued issuer = authority("CN=issuer").signedBy(root);
+            TestCertificate issuer = authority("CN=issuer").by(root);
             boolean passes = permits ? ifPermitted : ifExcluded;
-            assertThat(verdict(leaf().names(name).signedBy(issuer), issuer))
+            assertThat(verdict(leaf().criticalNames(name).by(issuer), issuer))
                     .as(permits ? "permitted" : "excluded")
                     .contains(passes ? ACCEPTED : "not authorized to sign for this name");
         }
@@ -206,42 +209,55 @@ class ChainVerifierTest {
     @Test
     void aPermittedNameDoesNotExcuseAnother() throws Exception {
         root = constrained(true, "dns:a.test").selfSigned();
-        assertThat(verdict(leaf().names("dns:a.test", "directory:CN=a", "dns:b.test")
-                        .signedBy(root)))
+        assertThat(verdict(leaf().criticalNames("dns:a.test", "directory:CN=a", "dns:b.test")
+                        .by(root)))
                 .endsWith("not authorized to sign for this name: b.test");
     }
 
-    private static Issued.Draft leaf() throws Exception {
+    /** Makes it valid from a minute before until a minute after so many seconds from {@link #NOW}. */
+    private static TestCertificate.Builder shifted(TestCertificate.Builder draft, long seconds) {
+        return draft.valid(NOW.plusSeconds(seconds - 60), NOW.plusSeconds(seconds + 60));
+    }
+
+    private static TestCertificate.Builder named(String subject) {
+        return shifted(TestCertificate.named(subject), 0);
+    }
+
+    private static TestCertificate.Builder authority(String subject) {
+        return named(subject).critical(Extension.basicConstraints, new BasicConstraints(true));
+    }
+
+    private static TestCertificate.Builder leaf() {
         return named("CN=leaf");
     }
 
-    private static Issued.Draft constrained(boolean permits, String base) throws Exception {
-        var subtrees = new DERSequence(new GeneralSubtree(Issued.name(base)));
+    private static TestCertificate.Builder constrained(boolean permits, String base) {
+        var subtrees = new DERSequence(new GeneralSubtree(TestCertificate.generalName(base)));
         return authority("CN=constrained")
-                .with(
+                .critical(
                         Extension.nameConstraints,
                         new DERSequence(new DERTaggedObject(false, permits ? 0 : 1, subtrees)));
     }
 
-    private void assertAtEveryPosition(Issued.Draft draft, String expected) throws Exception {
-        Issued tested = draft.signedBy(root);
-        Issued below = leaf().signedBy(tested);
+    private void assertAtEveryPosition(TestCertificate.Builder draft, String expected) throws Exception {
+        TestCertificate tested = draft.by(root);
+        TestCertificate below = leaf().by(tested);
         assertThat(verdict(tested)).as("as the leaf").contains(expected);
         assertThat(verdict(below, tested)).as("as an intermediate").contains(expected);
         assertThat(verdictTrusting(tested, below)).as("as the root").contains(expected);
     }
 
-    private String verdict(Issued... presented) {
+    private String verdict(TestCertificate... presented) {
         return verdictTrusting(root, presented);
     }
 
-    private static String verdictTrusting(Issued trusted, Issued... presented) {
+    private static String verdictTrusting(TestCertificate trusted, TestCertificate... presented) {
         try {
             ChainVerifier.verify(
-                    Arrays.stream(presented).map(Issued::certificate).toList(),
+                    Arrays.stream(presented).map(TestCertificate::certificate).toList(),
                     List.of(trusted.certificate()),
                     ChainVerifier.CLIENT_AUTH,
-                    Issued.NOW);
+                    NOW);
             return ACCEPTED;
         } catch (CertificateException e) {
             return e.getMessage();

@@ -3,6 +3,8 @@ package dev.quoin.server.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.Compare.CompareTarget;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
@@ -12,8 +14,6 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.server.fixture.CountedMeters;
-import dev.quoin.server.fixture.ManualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class SlowRequestsTest {
             RequestHeader.newBuilder().setID(-3537680845811341309L).build();
 
     private final ManualClock clock = new ManualClock();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final SlowRequests slow = new SlowRequests(clock, meters, 100);
 
     @Test

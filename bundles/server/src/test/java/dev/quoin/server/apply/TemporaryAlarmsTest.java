@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.StateFile;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
@@ -34,7 +34,7 @@ class TemporaryAlarmsTest {
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3);
     private final ManualClock clock = new ManualClock();
-    private final Proposing proposing = new Proposing(scripted, members.membership, clock, new CountedMeters());
+    private final Proposing proposing = new Proposing(scripted, members.membership, clock, new RecordingMeters());
     private final Conditions conditions = members.conditions(proposing.peers);
     private final Alarms applied = new Alarms(() -> true);
     private final Alarms loaded = new Alarms(() -> true);

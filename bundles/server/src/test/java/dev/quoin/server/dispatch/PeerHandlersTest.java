@@ -6,12 +6,12 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
@@ -47,10 +47,10 @@ class PeerHandlersTest {
     private final ManualExecutors executors = new ManualExecutors(clock);
     private final FakeMembers members = new FakeMembers().voters(1, 2).add(4, true, "m4");
     private final ScriptedLoop scripted = new ScriptedLoop();
-    private final Proposing proposing = new Proposing(scripted, members.membership, clock, new CountedMeters());
+    private final Proposing proposing = new Proposing(scripted, members.membership, clock, new RecordingMeters());
     private final AppliedIndex applied = new AppliedIndex(0);
     private final ReadIndexes reads =
-            new ReadIndexes(scripted.loop, applied, new RequestIds(1, 0), clock, 7_000, new CountedMeters());
+            new ReadIndexes(scripted.loop, applied, new RequestIds(1, 0), clock, 7_000, new RecordingMeters());
     private final LessorTerm primacy = new LessorTerm();
     private KeyValueState state;
     private PeerHandlers pages;
@@ -254,7 +254,7 @@ class PeerHandlersTest {
                 false, members.membership, new Connections(ScriptedLoop.ID, proposing.peers, clock));
         Workers workers = new Workers(executors);
         Promotions promotions = new Promotions(
-                scripted.loop, members.membership, rules, proposing.proposals, leader, new CountedMeters());
+                scripted.loop, members.membership, rules, proposing.proposals, leader, new RecordingMeters());
         Renewals renewals = new Renewals(
                 () -> state.keyValues.lessor(),
                 primacy,

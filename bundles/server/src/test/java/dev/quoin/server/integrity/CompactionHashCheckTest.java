@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.MvccOptions;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.MemberInquiry;
 import java.time.Duration;

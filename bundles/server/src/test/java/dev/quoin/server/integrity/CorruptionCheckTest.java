@@ -3,12 +3,12 @@ package dev.quoin.server.integrity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.ReadState;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.apply.AppliedIndex;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.MemberInquiry;
@@ -37,7 +37,7 @@ class CorruptionCheckTest {
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3);
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final ReadIndexes reads = new ReadIndexes(
-            scripted.loop, new AppliedIndex(0), new RequestIds(1, 0), clock, 7_000, new CountedMeters());
+            scripted.loop, new AppliedIndex(0), new RequestIds(1, 0), clock, 7_000, new RecordingMeters());
     private final List<Long> alarms = new ArrayList<>();
     private CorruptionCheck check;
 

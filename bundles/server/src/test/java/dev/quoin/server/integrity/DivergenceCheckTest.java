@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.StateFile;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.proposal.Workers;
@@ -30,7 +30,7 @@ class DivergenceCheckTest {
     private final ManualClock clock = new ManualClock();
     private final FakePeers peers = new FakePeers();
     private FakeMembers members = new FakeMembers().voters(1, 2, 3);
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final CrashableDisk disk = new CrashableDisk();
     private final Workers workers = new Workers(new ManualExecutors(clock));
     private KeyValueState state;

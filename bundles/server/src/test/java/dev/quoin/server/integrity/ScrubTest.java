@@ -8,14 +8,14 @@ import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.server.config.StateFile;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.Conditions;
@@ -37,7 +37,7 @@ class ScrubTest {
     private static final int ROUND_STEPS_MAX = 1_000;
 
     private final ManualClock clock = new ManualClock();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final CrashableDisk disk = new CrashableDisk();
     private KeyValueState state;

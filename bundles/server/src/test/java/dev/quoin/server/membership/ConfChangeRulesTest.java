@@ -3,7 +3,7 @@ package dev.quoin.server.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.ConfChangeType;
-import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.quoin.server.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.peer.PeerResponse;
-import dev.quoin.server.fixture.CountedMeters;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import java.net.URL;
@@ -15,7 +15,7 @@ class ProtocolVersionsTest {
     private static final String URL = "http://p:2";
 
     private long seconds;
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final FakePeers peers = new FakePeers();
     private final ProtocolVersions protocols = new ProtocolVersions(
             1,

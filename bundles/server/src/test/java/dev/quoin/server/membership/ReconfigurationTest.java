@@ -3,9 +3,9 @@ package dev.quoin.server.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
-import dev.quoin.server.fixture.ManualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

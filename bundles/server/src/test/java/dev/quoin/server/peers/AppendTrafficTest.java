@@ -6,7 +6,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.server.RaftStatistics.Follower;
-import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.env.fixture.ManualClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

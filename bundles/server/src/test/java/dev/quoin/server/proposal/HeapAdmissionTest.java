@@ -8,6 +8,8 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
@@ -16,11 +18,9 @@ import dev.quoin.server.access.policy.AbsentAuthStore;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.raft.LogBacklog;
@@ -45,7 +45,7 @@ class HeapAdmissionTest {
     private final V2Store tree = new ReplicatedTrees(clock).create();
     private final Alarms alarms = new Alarms(() -> true);
     private final Proposals proposals = new Proposing(
-                    scripted, new FakeMembers().voters(ScriptedLoop.ID).membership, clock, new CountedMeters())
+                    scripted, new FakeMembers().voters(ScriptedLoop.ID).membership, clock, new RecordingMeters())
             .proposals;
     private final List<String> failures = new ArrayList<>();
 

@@ -3,13 +3,13 @@ package dev.quoin.server.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
@@ -24,7 +24,7 @@ class OutstandingProposalsTest {
     private final ManualClock clock = new ManualClock();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposing proposing = new Proposing(
-            scripted, new FakeMembers().voters(ScriptedLoop.ID, 2, 3).membership, clock, new CountedMeters());
+            scripted, new FakeMembers().voters(ScriptedLoop.ID, 2, 3).membership, clock, new RecordingMeters());
 
     @AfterEach
     void close() throws IOException {

@@ -7,6 +7,8 @@ import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.AuthStatusRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -17,10 +19,8 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
@@ -41,7 +41,7 @@ class ProposalsTest {
 
     private int valueBytesMax = Integer.MAX_VALUE;
     private final ManualClock clock = new ManualClock();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final FakeMembers members = new FakeMembers().voters(ScriptedLoop.ID, 2, 3);
     private FakePeers peers;
     private AppliedIndex applied;

@@ -2,9 +2,9 @@ package dev.quoin.server.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.apply.AppliedIndex;
-import dev.quoin.server.fixture.CountedMeters;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,7 +44,7 @@ class ReadContextsTest {
                     new RequestIds(member, wallMillis),
                     clock,
                     Duration.ofDays(1).toMillis(),
-                    new CountedMeters());
+                    new RecordingMeters());
             reads.whenLinearizable(failure -> {});
             for (int i = 1; i < QUESTIONS; i++) {
                 clock.pass(Duration.ofMillis(500));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.apply.AppliedIndex;
-import dev.quoin.server.fixture.CountedMeters;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +23,7 @@ class ReadIndexesTest {
     private static final long APPLIED = 10;
 
     private final ManualClock clock = new ManualClock();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final List<String> answers = new ArrayList<>();
     private final AppliedIndex applied = new AppliedIndex(APPLIED);

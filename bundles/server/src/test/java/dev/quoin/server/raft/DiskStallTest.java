@@ -2,7 +2,7 @@ package dev.quoin.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.env.fixture.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
-import dev.quoin.server.fixture.CountedMeters;
-import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ class HeartbeatMonitorTest {
     private static final String FAILURES = "etcd_server_heartbeat_send_failures_total";
 
     private final ManualClock clock = new ManualClock();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final List<Message> sent = new ArrayList<>();
     private final HeartbeatMonitor heartbeats = new HeartbeatMonitor(sent::addAll, clock, 100, meters);
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.fixture.ForgetfulLog;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.NobodyListens;
 import java.io.IOException;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.quoin.api.raft.SoftState;
 import dev.quoin.api.raft.Status;
 import dev.quoin.api.raft.Status.Progress;
 import dev.quoin.api.raft.Status.ProgressState;
-import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.fixture.ScriptedRaft;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.SoftState;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.time.Duration;

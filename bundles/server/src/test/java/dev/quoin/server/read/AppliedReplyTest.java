@@ -7,9 +7,9 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.RecordedReply;
 import org.junit.jupiter.api.Test;
 

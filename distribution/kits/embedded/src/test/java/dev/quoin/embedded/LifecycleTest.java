@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.client.ClientTls;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.TestJar;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Provider;
@@ -20,9 +19,6 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -197,32 +193,16 @@ class LifecycleTest {
     }
 
     private Path greeterBundle() throws IOException {
-        Manifest manifest = new Manifest();
-        Map.of(
-                        "Manifest-Version",
-                        "1.0",
-                        "Bundle-ManifestVersion",
-                        "2",
-                        "Bundle-SymbolicName",
-                        "greeter",
-                        "Import-Package",
-                        "org.slf4j",
-                        "Service-Component",
-                        "OSGI-INF/greeter.xml")
-                .forEach(manifest.getMainAttributes()::putValue);
-        Path jar = directory.resolve("greeter.jar");
-        String file = Greeter.class.getName().replace('.', '/') + ".class";
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-                InputStream in = Greeter.class.getResourceAsStream("/" + file)) {
-            out.putNextEntry(new JarEntry(file));
-            in.transferTo(out);
-            out.putNextEntry(new JarEntry("OSGI-INF/greeter.xml"));
-            out.write("""
-                    <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="greeter" configuration-policy="require">
-                      <implementation class="%s"/>
-                    </scr:component>
-                    """.formatted(Greeter.class.getName()).getBytes(StandardCharsets.UTF_8));
-        }
-        return jar;
+        String component = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="greeter" configuration-policy="require">
+                  <implementation class="%s"/>
+                </scr:component>
+                """.formatted(Greeter.class.getName());
+        return TestJar.bundle("greeter")
+                .header("Import-Package", "org.slf4j")
+                .header("Service-Component", "OSGI-INF/greeter.xml")
+                .classes(Greeter.class)
+                .text("OSGI-INF/greeter.xml", component)
+                .write(directory.resolve("greeter.jar"));
     }
 }

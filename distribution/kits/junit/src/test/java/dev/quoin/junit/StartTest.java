@@ -3,16 +3,11 @@ package dev.quoin.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.itests.support.TestJar;
 import io.etcd.jetcd.Client;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.jar.Attributes;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,21 +70,11 @@ class StartTest {
     }
 
     private static Path slowToStop(Path directory) throws IOException {
-        Manifest manifest = new Manifest();
-        Attributes headers = manifest.getMainAttributes();
-        headers.putValue("Manifest-Version", "1.0");
-        headers.putValue("Bundle-ManifestVersion", "2");
-        headers.putValue("Bundle-SymbolicName", "com.example.slow");
-        headers.putValue("Bundle-Activator", SlowToStop.class.getName());
-        headers.putValue("Import-Package", "org.osgi.framework");
-        String entry = SlowToStop.class.getName().replace('.', '/') + ".class";
-        Path file = directory.resolve("slow.jar");
-        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifest);
-                InputStream in = SlowToStop.class.getResourceAsStream("/" + entry)) {
-            jar.putNextEntry(new JarEntry(entry));
-            in.transferTo(jar);
-        }
-        return file;
+        return TestJar.bundle("com.example.slow")
+                .header("Bundle-Activator", SlowToStop.class.getName())
+                .header("Import-Package", "org.osgi.framework")
+                .classes(SlowToStop.class)
+                .write(directory.resolve("slow.jar"));
     }
 
     @Test

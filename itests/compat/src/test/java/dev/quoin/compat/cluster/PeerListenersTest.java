@@ -2,12 +2,12 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Authority;
-import dev.quoin.compat.Authority.Issued;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.tls.Authority;
+import dev.quoin.itests.support.tls.Authority.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +15,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,9 +165,7 @@ class PeerListenersTest {
                 .toList();
     }
 
-    private static GeneralNames hosts(String name) {
-        return new GeneralNames(new GeneralName[] {
-            new GeneralName(GeneralName.dNSName, name), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
-        });
+    private static String[] hosts(String name) {
+        return new String[] {name, "127.0.0.1"};
     }
 }

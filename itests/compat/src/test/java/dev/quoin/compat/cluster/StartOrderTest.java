@@ -2,17 +2,15 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Authority;
-import dev.quoin.compat.Authority.Issued;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.tls.Authority;
+import dev.quoin.itests.support.tls.Authority.Issued;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +25,7 @@ final class StartOrderTest {
     @Test
     void aMemberJoinsOverPeerTlsAndSaysThatItIsReadyAfterItsPortsAreOpen() throws Exception {
         Authority authority = Authority.create(directory.resolve("tls"), "authority");
-        Issued own = authority.issue("member", new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
+        Issued own = authority.issue("member", "127.0.0.1");
         List<String> tls = List.of(
                 "--peer-cert-file=" + own.certificate(),
                 "--peer-key-file=" + own.key(),

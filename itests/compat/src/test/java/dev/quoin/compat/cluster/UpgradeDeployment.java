@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.TestJar;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,13 +42,8 @@ final class UpgradeDeployment {
               <service><provide interface="dev.quoin.api.filter.RequestFilter"/></service>
             </scr:component>
             """;
-    private static final String MANIFEST = """
-            Bundle-ManifestVersion: 2
-            Bundle-SymbolicName: com.example.rule
-            Bundle-Version: %d.0.0
-            Import-Package: com.google.protobuf,dev.quoin.api.filter,dev.quoin.api.server,dev.quoin.rpc.etcdserverpb
-            Service-Component: rule.xml
-            """;
+    private static final String IMPORTS =
+            "com.google.protobuf,dev.quoin.api.filter,dev.quoin.api.server,dev.quoin.rpc.etcdserverpb";
 
     private final Path directory;
     private final Path earlier;
@@ -101,11 +97,13 @@ final class UpgradeDeployment {
                     .collect(Collectors.joining(File.pathSeparator));
             run("javac", "-proc:none", "-cp", classPath, "-d", classes, source);
         }
-        Files.writeString(classes.resolve("rule.xml"), COMPONENT);
-        Path manifest = Files.writeString(directory.resolve("manifest.txt"), MANIFEST.formatted(version));
-        Path jar = directory.resolve("rule-" + version + ".jar");
-        run("jar", "--create", "--file", jar, "--manifest", manifest, "-C", classes, ".");
-        return jar;
+        String type = "com/example/rule/Rule.class";
+        return TestJar.bundle("com.example.rule", version + ".0.0")
+                .header("Import-Package", IMPORTS)
+                .header("Service-Component", "rule.xml")
+                .text("rule.xml", COMPONENT)
+                .file(type, Files.readAllBytes(classes.resolve(type)))
+                .write(directory.resolve("rule-" + version + ".jar"));
     }
 
     private static void run(String tool, Object... arguments) {

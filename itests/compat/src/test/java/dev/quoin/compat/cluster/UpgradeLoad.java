@@ -9,17 +9,19 @@ import com.google.gson.JsonParser;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Writers;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /**
  * Writes new keys through every member, as a user with a password: plain keys, keys with a lease, and v2 keys. It renews the lease, and
@@ -29,70 +31,88 @@ final class UpgradeLoad implements AutoCloseable {
     static final String USER = "app";
     static final String PREFIX = "/app/";
 
-    private static final int PAUSE_MILLIS = 10;
+    private static final Duration PAUSE = Duration.ofMillis(30);
 
     private final long lease;
-    private final Set<String> plain = ConcurrentHashMap.newKeySet();
-    private final Set<String> leased = ConcurrentHashMap.newKeySet();
-    private final Set<String> v2 = ConcurrentHashMap.newKeySet();
-    private final Map<Server, AtomicInteger> rounds = new ConcurrentHashMap<>();
-    private final List<CompletableFuture<Void>> writers = new ArrayList<>();
-    private volatile boolean closed;
+    private final Map<Server, String> tokens = new ConcurrentHashMap<>();
+    private final List<Writers<Kind>> writers = new ArrayList<>();
+
+    private enum Kind {
+        PLAIN,
+        LEASED,
+        V2
+    }
 
     UpgradeLoad(List<Server> members, long lease) {
         this.lease = lease;
         for (Server member : members) {
-            AtomicInteger done = new AtomicInteger();
-            rounds.put(member, done);
-            writers.add(CompletableFuture.runAsync(() -> write(member, done), task -> new Thread(task).start()));
+            for (Kind kind : Kind.values()) {
+                String prefix = PREFIX + member.name() + "-" + kind + "-";
+                writers.add(new Writers<>(prefix, 1, PAUSE, (writer, key) -> write(member, kind, key)));
+            }
         }
     }
 
-    private void write(Server member, AtomicInteger done) {
-        String token = "";
-        for (int i = 0; !closed; i++) {
-            String key = PREFIX + member.name() + "-" + i;
-            try {
-                Await.millis(PAUSE_MILLIS);
-                token = token.isEmpty() ? login(member) : token;
-                call(member, token, "kv/put", put(key, 0));
-                plain.add(key);
-                call(member, token, "kv/put", put(key + "-leased", lease));
-                leased.add(key + "-leased");
-                call(member, token, "lease/keepalive", "{\"ID\":" + lease + "}");
-                String[] form = {"Content-Type", "application/x-www-form-urlencoded"};
-                if (Http.send("PUT", member.endpoint() + "/v2/keys" + key, "value=" + key, form)
-                                .statusCode()
-                        == 201) {
-                    v2.add(key);
-                    done.incrementAndGet();
-                }
-            } catch (IOException unacknowledged) {
-                token = "";
+    private Kind write(Server member, Kind kind, String key) throws IOException {
+        switch (kind) {
+            case PLAIN -> callAsUser(member, "kv/put", put(key, 0));
+            case LEASED -> {
+                callAsUser(member, "lease/keepalive", "{\"ID\":" + lease + "}");
+                callAsUser(member, "kv/put", put(key, lease));
             }
+            case V2 -> {
+                String[] form = {"Content-Type", "application/x-www-form-urlencoded"};
+                HttpResponse<String> response =
+                        Http.send("PUT", member.endpoint() + "/v2/keys" + key, "value=" + key, form);
+                if (response.statusCode() != 201) {
+                    throw new IOException(response.body());
+                }
+            }
+        }
+        return kind;
+    }
+
+    /** Keeps its token for a member until a call fails. */
+    private void callAsUser(Server member, String method, String json) throws IOException {
+        try {
+            String token = tokens.get(member);
+            if (token == null) {
+                token = login(member);
+                tokens.put(member, token);
+            }
+            call(member, token, method, json);
+        } catch (IOException e) {
+            tokens.remove(member);
+            throw e;
         }
     }
 
     /** Waits until every member has acknowledged more writes of each kind. */
     void awaitMore() {
-        rounds.forEach((member, done) -> {
-            int goal = done.get() + 30;
-            member.await("writes through " + member.name(), () -> done.get() >= goal);
-        });
+        Map<Writers<Kind>, Integer> goals = new HashMap<>();
+        writers.forEach(writer -> goals.put(writer, writer.acknowledged().size() + 30));
+        goals.forEach((writer, goal) -> Await.until(
+                Await.LIMIT, () -> "more writes; refusals: " + writer.refusals(), () -> writer.hasAcknowledged(goal)));
     }
 
     /** The v3 keys that are acknowledged so far. */
     Set<String> acknowledged() {
-        Set<String> all = new HashSet<>(plain);
-        all.addAll(leased);
-        return all;
+        return acknowledged(Kind.PLAIN, Kind.LEASED);
+    }
+
+    private Set<String> acknowledged(Kind... kinds) {
+        return writers.stream()
+                .flatMap(writer -> writer.acknowledged().entrySet().stream())
+                .filter(entry -> List.of(kinds).contains(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Asserts that a member has all that is acknowledged so far. */
     void assertStored(Server member) throws IOException {
-        Set<String> expectedPlain = Set.copyOf(plain);
-        Set<String> expectedLeased = Set.copyOf(leased);
-        Set<String> expectedV2 = Set.copyOf(v2);
+        Set<String> expectedPlain = acknowledged(Kind.PLAIN);
+        Set<String> expectedLeased = acknowledged(Kind.LEASED);
+        Set<String> expectedV2 = acknowledged(Kind.V2);
         Set<String> foundPlain = new HashSet<>();
         Set<String> foundLeased = new HashSet<>();
         String range = "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(encode(PREFIX), encode("/app0"));
@@ -140,7 +160,7 @@ final class UpgradeLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        writers.forEach(CompletableFuture::join);
+        writers.forEach(Writers::close);
+        writers.forEach(Writers::finish);
     }
 }

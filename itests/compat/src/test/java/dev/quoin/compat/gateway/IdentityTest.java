@@ -4,19 +4,17 @@ import static dev.quoin.compat.gateway.GatewayClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import dev.quoin.compat.Authority;
 import dev.quoin.compat.proxy.CommandLines;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.tls.Authority;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -43,7 +41,7 @@ class IdentityTest {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         authority = Authority.create(directory, "authority");
-        GeneralNames loopback = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+        String loopback = "127.0.0.1";
         // If the gateway lent the member's own name to its callers, they would be root.
         own = authority.issue("root", loopback);
         aliceCertificate = authority.issue("alice", loopback);
@@ -142,7 +140,7 @@ class IdentityTest {
 
     @Test
     void aGrpcProxyDoesNotRotateToACertificateThatNamesAUser(@TempDir Path directory) throws Exception {
-        Authority.Issued unnamed = authority.issue("", new GeneralNames(new GeneralName(GeneralName.dNSName, "proxy")));
+        Authority.Issued unnamed = authority.issue("", "proxy");
         try (Server proxy = CommandLines.grpcProxy(
                 Server.Kind.QUOIN,
                 directory,

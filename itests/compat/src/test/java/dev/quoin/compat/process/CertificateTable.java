@@ -1,13 +1,14 @@
 package dev.quoin.compat.process;
 
-import static dev.quoin.compat.process.TestCertificate.authority;
-import static dev.quoin.compat.process.TestCertificate.leaf;
+import static dev.quoin.itests.support.tls.TestCertificate.authority;
+import static dev.quoin.itests.support.tls.TestCertificate.leaf;
 import static org.bouncycastle.asn1.x509.Extension.basicConstraints;
 import static org.bouncycastle.asn1.x509.Extension.extendedKeyUsage;
 import static org.bouncycastle.asn1.x509.Extension.keyUsage;
 import static org.bouncycastle.asn1.x509.Extension.nameConstraints;
 import static org.bouncycastle.asn1.x509.Extension.subjectAlternativeName;
 
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;

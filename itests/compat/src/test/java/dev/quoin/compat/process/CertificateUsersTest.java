@@ -2,17 +2,15 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Authority;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.tls.Authority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,7 +27,7 @@ class CertificateUsersTest {
     @EnumSource(Server.Kind.class)
     void theCommonNameIsTheUserUnlessThereIsAToken(Server.Kind kind) throws Exception {
         authority = Authority.create(directory.resolve("pki"), "authority");
-        GeneralNames hosts = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+        String hosts = "127.0.0.1";
         Authority.Issued own = authority.issue("server", hosts);
         Authority.Issued alice = authority.issue("alice", hosts);
         try (Server server = Server.of(kind, directory.resolve("data"))

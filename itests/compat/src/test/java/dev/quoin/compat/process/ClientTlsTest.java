@@ -2,13 +2,13 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Authority;
-import dev.quoin.compat.Authority.Issued;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.tls.Authority;
+import dev.quoin.itests.support.tls.Authority.Issued;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,9 +29,7 @@ class ClientTlsTest {
     private static final int NO_TLS = 35;
     private static final int UNKNOWN_AUTHORITY = 60;
 
-    private static final GeneralNames LOOPBACK = new GeneralNames(new GeneralName[] {
-        new GeneralName(GeneralName.dNSName, "localhost"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
-    });
+    private static final String[] LOOPBACK = {"localhost", "127.0.0.1"};
 
     @TempDir
     static Path files;
@@ -103,9 +99,7 @@ class ClientTlsTest {
     @EnumSource(Kind.class)
     @Tag("long")
     void admitsTheHostNameItIsToldAlone(Kind kind) throws Exception {
-        GeneralNames hosts = new GeneralNames(new GeneralName[] {
-            new GeneralName(GeneralName.dNSName, "wanted.example"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
-        });
+        String[] hosts = {"wanted.example", "127.0.0.1"};
         Issued wanted = authority.issue("wanted", hosts);
         try (Server secure = start(
                 kind,

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

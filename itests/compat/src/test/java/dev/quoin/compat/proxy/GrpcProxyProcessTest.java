@@ -2,22 +2,20 @@ package dev.quoin.compat.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Authority;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.tls.Authority;
 import java.nio.file.Path;
 import java.util.Map;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 final class GrpcProxyProcessTest {
-    private static final GeneralNames LOOPBACK = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+    private static final String LOOPBACK = "127.0.0.1";
 
     @Test
     void servesTlsOnBothSidesWithHealthAndMetrics(@TempDir Path directory) throws Exception {

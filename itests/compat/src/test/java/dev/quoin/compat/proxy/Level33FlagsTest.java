@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
-import dev.quoin.compat.Authority;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.tls.Authority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @SuppressWarnings("NullAway.Init") // set before all tests
 final class Level33FlagsTest {
-    private static final GeneralNames LOOPBACK = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+    private static final String LOOPBACK = "127.0.0.1";
     private static final int PEER_PORT = Ports.free();
     private static final String TLS_URL = "https://127.0.0.1:" + Ports.free();
     private static final String METRICS_URL = "http://127.0.0.1:" + Ports.free();

@@ -11,15 +11,13 @@ import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
-import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,15 +171,9 @@ final class DeployTest {
 
     @Test
     void aJarThatIsLargerThanTheHeapReachesBothMembers() throws IOException {
-        Path large = directory.resolve("large.jar");
-        try (JarFile small = new JarFile(ThirdParty.codec(directory, "1.0.0").toFile());
-                JarOutputStream out = new JarOutputStream(Files.newOutputStream(large), small.getManifest())) {
-            out.setLevel(0);
-            out.putNextEntry(new JarEntry("padding"));
-            for (int mebibytes = 0; mebibytes < 260; mebibytes++) {
-                out.write(new byte[1 << 20]);
-            }
-        }
+        Path large = TestJar.copyOf(ThirdParty.codec(directory, "1.0.0"))
+                .padding(260)
+                .write(directory.resolve("large.jar"));
         try (Cluster cluster = Cluster.of(
                         directory,
                         List.of(Server.Kind.QUOIN, Server.Kind.QUOIN),

@@ -1,10 +1,9 @@
 package dev.quoin.itests.operations;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Writers;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -16,15 +15,15 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -33,7 +32,7 @@ import java.util.function.Supplier;
  * next member where there are several. Whatever else they are told is noted.
  */
 final class Load implements AutoCloseable {
-    private static final String PREFIX = "load/";
+    private static final String PREFIX = "load/v";
     private static final ByteString FILLING = ByteString.copyFromUtf8("x".repeat(256));
     private static final int FILLED_AT_ONCE = 100;
     private static final int WRITERS = 4;
@@ -43,11 +42,12 @@ final class Load implements AutoCloseable {
     private static final int DEADLINE_SECONDS = 20;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private final AtomicInteger next = new AtomicInteger();
-    private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
+    /** For each writer, how often it has moved on to the next member. */
+    private final int[] moves = new int[WRITERS];
+
     private final Set<String> errors = ConcurrentHashMap.newKeySet();
     private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
-    private final List<Thread> threads = new ArrayList<>();
+    private final Writers<String> writers;
     private volatile boolean closed;
 
     Load(Server... members) {
@@ -56,32 +56,25 @@ final class Load implements AutoCloseable {
                     .usePlaintext()
                     .build());
         }
-        for (int i = 0; i < WRITERS; i++) {
-            int writer = i;
-            Thread thread = new Thread(() -> write(writer), "test-writer-" + i);
-            thread.start();
-            threads.add(thread);
-        }
+        writers = new Writers<>(PREFIX, WRITERS, Duration.ofNanos(PAUSE_NANOS), this::write);
     }
 
-    private void write(int writer) {
-        int member = writer;
-        while (!closed) {
-            String value = "v" + next.incrementAndGet();
-            String key = PREFIX + value;
-            Status status = putAt(member, key, value);
-            while (!closed && status.getCode() == Status.Code.UNAVAILABLE) {
-                unavailable.add(String.valueOf(status.getDescription()));
-                LockSupport.parkNanos(PAUSE_NANOS);
-                status = putAt(++member, key, value);
-            }
-            if (status.isOk()) {
-                acknowledged.put(key, value);
-            } else if (!closed) {
-                errors.add(status.toString());
-            }
+    private String write(int writer, String key) throws IOException {
+        String value = key.substring(key.indexOf('/') + 1);
+        Status status = putAt(writer + moves[writer], key, value);
+        while (!closed && status.getCode() == Status.Code.UNAVAILABLE) {
+            unavailable.add(String.valueOf(status.getDescription()));
             LockSupport.parkNanos(PAUSE_NANOS);
+            moves[writer]++;
+            status = putAt(writer + moves[writer], key, value);
         }
+        if (status.isOk()) {
+            return value;
+        }
+        if (!closed) {
+            errors.add(status.toString());
+        }
+        throw new IOException(status.toString());
     }
 
     private Status putAt(int member, String key, String value) {
@@ -140,11 +133,11 @@ final class Load implements AutoCloseable {
 
     /** Waits until so many more writes are acknowledged than at the time of the call. */
     void awaitMore(int count) {
-        int target = acknowledged.size() + count;
-        Await.that("more writes are acknowledged")
-                .untilAsserted(() -> assertThat(acknowledged.size())
-                        .as("errors: %s, unavailable: %s", errors, unavailable)
-                        .isGreaterThanOrEqualTo(target));
+        int target = writers.acknowledged().size() + count;
+        Await.until(
+                Await.LIMIT,
+                () -> "more writes; errors: " + errors + ", unavailable: " + unavailable,
+                () -> writers.hasAcknowledged(target));
     }
 
     /** What was neither acknowledged nor UNAVAILABLE, each once. */
@@ -160,21 +153,15 @@ final class Load implements AutoCloseable {
     /** Ends the writers, and returns what was acknowledged. */
     Map<String, String> finish() {
         closed = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join(Await.LIMIT.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-        return acknowledged;
+        writers.finish();
+        return writers.acknowledged();
     }
 
     /** Every key of the load that a member has, with its value, read by consensus. */
     Map<String, String> stored(int member) {
         RangeRequest all = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(PREFIX))
-                .setRangeEnd(ByteString.copyFromUtf8(PREFIX + "w"))
+                .setRangeEnd(ByteString.copyFromUtf8("load/w"))
                 .build();
         RangeResponse response = answered(() -> KVGrpc.newBlockingStub(channels.get(member))
                 .withWaitForReady() // its port may have been closed a moment ago

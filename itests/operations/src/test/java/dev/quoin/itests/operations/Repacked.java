@@ -3,32 +3,19 @@ package dev.quoin.itests.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Enumeration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.jar.Attributes;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Other versions of the distribution's bundles: the same classes under another manifest. */
 public final class Repacked {
     /** An interface that no bundle offers. */
     static final String ABSENT = "com.example.Absent";
-
-    /** What becomes of a file: null where it is left out. */
-    @FunctionalInterface
-    private interface Edit {
-        byte @Nullable [] edited(String name, byte[] content);
-    }
 
     private Repacked() {}
 
@@ -54,77 +41,46 @@ public final class Repacked {
 
     /** The artifact under another version, as a file of its own in a directory. */
     public static Path version(String artifact, String version, Path directory) throws IOException {
-        return changed(artifact, directory.resolve(artifact + "-" + version + ".jar"), attributes -> {
-            attributes.putValue("Bundle-Version", version);
-        });
+        return copy(artifact).version(version).write(directory.resolve(artifact + "-" + version + ".jar"));
     }
 
     /** The artifact under another version that imports a package which nobody exports. */
     static Path unresolvable(String artifact, String version, Path directory) throws IOException {
-        return changed(artifact, directory.resolve(artifact + "-unresolvable.jar"), attributes -> {
-            attributes.putValue("Bundle-Version", version);
-            attributes.putValue("Import-Package", "not.there");
-        });
+        return copy(artifact)
+                .version(version)
+                .header("Import-Package", "not.there")
+                .write(directory.resolve(artifact + "-unresolvable.jar"));
     }
 
     /** The artifact under another version, without the files whose names match. */
     static Path without(String pattern, String artifact, String version, Path directory) throws IOException {
-        return changed(
-                artifact,
-                directory.resolve(artifact + "-without.jar"),
-                attributes -> attributes.putValue("Bundle-Version", version),
-                (name, content) -> name.matches(pattern) ? null : content);
+        return copy(artifact)
+                .version(version)
+                .edit((name, content) -> name.matches(pattern) ? null : content)
+                .write(directory.resolve(artifact + "-without.jar"));
     }
 
     /** The artifact with components that wait for a service which nobody offers. */
     static Path waiting(String artifact, String version, Path directory) throws IOException {
         String reference = "<reference name=\"absent\" interface=\"" + ABSENT + "\"/></scr:component>";
-        return changed(
-                artifact,
-                directory.resolve(artifact + "-waiting.jar"),
-                attributes -> attributes.putValue("Bundle-Version", version),
-                (name, content) -> name.startsWith("OSGI-INF/") && name.endsWith(".xml")
-                        ? utf8(new String(content, UTF_8).replace("</scr:component>", reference))
-                        : content);
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(UTF_8);
+        return copy(artifact)
+                .version(version)
+                .edit((name, content) -> name.startsWith("OSGI-INF/") && name.endsWith(".xml")
+                        ? new String(content, UTF_8)
+                                .replace("</scr:component>", reference)
+                                .getBytes(UTF_8)
+                        : content)
+                .write(directory.resolve(artifact + "-waiting.jar"));
     }
 
     /** The artifact with other attributes. */
     static Path changed(String artifact, Path target, Consumer<Attributes> change) throws IOException {
-        return changed(artifact, target, change, (name, content) -> content);
+        TestJar jar = copy(artifact);
+        change.accept(jar.headers());
+        return jar.write(target);
     }
 
-    private static Path changed(String artifact, Path target, Consumer<Attributes> change, Edit edit)
-            throws IOException {
-        try (JarFile jar = new JarFile(original(artifact).toFile());
-                OutputStream out = Files.newOutputStream(target)) {
-            Manifest manifest = new Manifest(jar.getManifest());
-            change.accept(manifest.getMainAttributes());
-            try (JarOutputStream copy = new JarOutputStream(out, manifest)) {
-                copy(jar, copy, edit);
-            }
-        }
-        return target;
-    }
-
-    private static void copy(JarFile jar, JarOutputStream copy, Edit edit) throws IOException {
-        Enumeration<JarEntry> entries = jar.entries();
-        while (entries.hasMoreElements()) {
-            JarEntry entry = entries.nextElement();
-            if (entry.getName().equals(JarFile.MANIFEST_NAME)) {
-                continue;
-            }
-            try (InputStream in = jar.getInputStream(entry)) {
-                byte[] content = edit.edited(entry.getName(), in.readAllBytes());
-                if (content != null) {
-                    copy.putNextEntry(new JarEntry(entry.getName()));
-                    copy.write(content);
-                    copy.closeEntry();
-                }
-            }
-        }
+    private static TestJar copy(String artifact) throws IOException {
+        return TestJar.copyOf(original(artifact));
     }
 }

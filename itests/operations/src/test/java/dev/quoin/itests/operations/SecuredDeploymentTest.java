@@ -9,29 +9,16 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.tls.TestCertificate;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.time.Instant;
 import java.util.Collections;
-import java.util.Date;
 import java.util.List;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,30 +116,11 @@ final class SecuredDeploymentTest {
 
     /** One self-signed certificate serves as the authority, the members' and the clients'. It names no user. */
     private void writeCertificate() throws Exception {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(256);
-        KeyPair pair = generator.generateKeyPair();
-        X500Name name = new X500Name("O=test");
-        Instant now = Instant.now();
-        var builder = new JcaX509v3CertificateBuilder(
-                        name,
-                        BigInteger.ONE,
-                        Date.from(now.minusSeconds(3600)),
-                        Date.from(now.plusSeconds(3600)),
-                        name,
-                        pair.getPublic())
-                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-                .addExtension(
-                        Extension.subjectAlternativeName,
-                        false,
-                        new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
-        writePem(certificate, builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate())));
-        writePem(key, new JcaPKCS8Generator(pair.getPrivate(), null));
-    }
-
-    private static void writePem(Path file, Object content) throws IOException {
-        try (JcaPEMWriter out = new JcaPEMWriter(Files.newBufferedWriter(file))) {
-            out.writeObject(content);
-        }
+        TestCertificate own = TestCertificate.authority("test")
+                .subject("O=test")
+                .names("127.0.0.1")
+                .selfSigned();
+        Files.writeString(certificate, own.chainPem());
+        Files.writeString(key, own.keyPem());
     }
 }

@@ -1,15 +1,10 @@
 package dev.quoin.itests.operations;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /** Bundles that are not Quoin's, packed from the test classes below {@code com.example}. */
@@ -51,32 +46,15 @@ final class ThirdParty {
     static Path pack(
             Path directory, String name, String version, Map<String, String> headers, Map<String, String> texts)
             throws IOException {
-        Manifest manifest = new Manifest();
-        Map<String, String> all = new HashMap<>(headers);
-        all.putAll(Map.of(
-                "Manifest-Version",
-                "1.0",
-                "Bundle-ManifestVersion",
-                "2",
-                "Bundle-SymbolicName",
-                name,
-                "Bundle-Version",
-                version));
-        all.forEach(manifest.getMainAttributes()::putValue);
-        Path jar = Files.createTempFile(directory, "a bundle ", ".jar");
+        TestJar jar = TestJar.bundle(name, version);
+        headers.forEach(jar::header);
         String folder = name.replace('.', '/');
         Path classes = Path.of("target/test-classes", folder);
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-                Stream<Path> files = Files.isDirectory(classes) ? Files.list(classes) : Stream.empty()) {
+        try (Stream<Path> files = Files.isDirectory(classes) ? Files.list(classes) : Stream.empty()) {
             for (Path file : files.toList()) {
-                out.putNextEntry(new JarEntry(folder + "/" + file.getFileName()));
-                Files.copy(file, out);
-            }
-            for (Map.Entry<String, String> text : texts.entrySet()) {
-                out.putNextEntry(new JarEntry(text.getKey()));
-                out.write(text.getValue().getBytes(UTF_8));
+                jar.file(folder + "/" + file.getFileName(), Files.readAllBytes(file));
             }
         }
-        return jar;
+        return jar.texts(texts).write(Files.createTempFile(directory, "a bundle ", ".jar"));
     }
 }

@@ -6,6 +6,7 @@ import dev.quoin.itests.osgi.application.Greeter;
 import dev.quoin.itests.osgi.application.ProcessGreeter;
 import dev.quoin.itests.osgi.application.Witness;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,14 +58,11 @@ record ApplicationBundle(Path directory) {
         String component =
                 "<scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.3.0' name='%s' immediate='true' %s>%s</scr:component>"
                         .formatted(name, attributes, body);
-        return BundleJar.write(
-                directory,
-                "application." + name,
-                headers,
-                Map.of("component.xml", component),
-                Witness.class,
-                Greeter.class,
-                ProcessGreeter.class);
+        return TestJar.bundle("application." + name)
+                .headerLines(headers)
+                .texts(Map.of("component.xml", component))
+                .classes(Witness.class, Greeter.class, ProcessGreeter.class)
+                .write(directory.resolve("application." + name + ".jar"));
     }
 
     List<String> journal() throws IOException {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Writers;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
@@ -21,6 +22,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +35,9 @@ import javax.net.ssl.SSLException;
 
 /** One connection to the member, which notes every state that it went through. */
 final class Client implements AutoCloseable {
+    /** The prefix of the keys of {@link #startWriters}. */
+    static final String WRITTEN = "w/";
+
     /** Long, because machines may be slow; nothing waits for it that is well. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -172,6 +177,17 @@ final class Client implements AutoCloseable {
                     .setAlarm(alarm.getAlarm())
                     .build());
         }
+    }
+
+    /** Starts four writers on this connection. Each value is its key, and a refusal is a status's code and description. */
+    Writers<String> startWriters(Duration pause) {
+        return new Writers<>(WRITTEN, 4, pause, (writer, key) -> {
+            Status status = tryPut(key, key);
+            if (!status.isOk()) {
+                throw new IOException(status.getCode() + " " + status.getDescription());
+            }
+            return key;
+        });
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.TestJar;
 import dev.quoin.itests.support.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,14 +25,16 @@ final class KarafDeployTest {
         String key = "--signing-key=" + directory.resolve("deploy.key");
         String endpoint = "--endpoints=127.0.0.1:" + port;
         assertThat(Tools.quoin("deploy", "keygen", key).status()).isZero();
-        Path file = Files.writeString(directory.resolve("cluster.yaml"), """
+        Path file = Files.writeString(
+                directory.resolve("cluster.yaml"), """
                 bundles: [%s]
                 configurations: {com.example.plugin: {colour: green}}
                 required-filters: [limits]
                 engine: mvstore
                 trial: 100ms
-                """.formatted(
-                        BundleJar.write(directory, "com.example.unwanted", "Bundle-Name: Unwanted", Map.of())));
+                """.formatted(TestJar.bundle("com.example.unwanted")
+                        .headerLines("Bundle-Name: Unwanted")
+                        .write(directory.resolve("com.example.unwanted.jar"))));
         try (KarafContainer karaf = KarafContainer.unpacked(directory);
                 Client client = new Client(port)) {
             karaf.configure(

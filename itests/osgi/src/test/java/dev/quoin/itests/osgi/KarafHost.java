@@ -8,6 +8,7 @@ import dev.quoin.itests.osgi.application.ProcessGreeter;
 import dev.quoin.itests.osgi.application.WiringProbe;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -90,7 +91,11 @@ final class KarafHost implements AutoCloseable {
     }
 
     URI bundle(String name, String headers, Class<?>... classes) throws IOException {
-        return BundleJar.write(karaf.home(), name, headers, Map.of(), classes).toUri();
+        return TestJar.bundle(name)
+                .headerLines(headers)
+                .classes(classes)
+                .write(karaf.home().resolve(name + ".jar"))
+                .toUri();
     }
 
     /** Installs an application with further features, and starts calling it. */
@@ -120,13 +125,11 @@ final class KarafHost implements AutoCloseable {
     private URI cxfService() throws IOException {
         Map<String, String> blueprint =
                 Map.of("OSGI-INF/blueprint/service.xml", Files.readString(SOURCES.resolve("cxf.blueprint.xml")));
-        return BundleJar.write(
-                        karaf.home(),
-                        "host.service",
-                        "DynamicImport-Package: *",
-                        blueprint,
-                        Greeter.class,
-                        ProcessGreeter.class)
+        return TestJar.bundle("host.service")
+                .headerLines("DynamicImport-Package: *")
+                .texts(blueprint)
+                .classes(Greeter.class, ProcessGreeter.class)
+                .write(karaf.home().resolve("host.service.jar"))
                 .toUri();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.osgi.KarafHost.Application;
 import dev.quoin.itests.osgi.application.EchoPlugin;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Writers;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
@@ -120,7 +121,7 @@ final class KarafHostTest {
                     .hasSize(1);
             try (Client client = new Client(port)) {
                 client.putWhenServed("change/" + change, "done");
-                try (Writers writers = new Writers(client, WRITE_PAUSE)) {
+                try (Writers<String> writers = client.startWriters(WRITE_PAUSE)) {
                     writers.awaitMore(10);
                     traffic.assertUndisturbed();
                     assertThat(writers.refusals()).isEmpty();
@@ -141,7 +142,7 @@ final class KarafHostTest {
         try (Client client = new Client(port)) {
             client.putWhenServed("key", "1");
             long term = client.term();
-            try (Writers writers = new Writers(client, WRITE_PAUSE);
+            try (Writers<String> writers = client.startWriters(WRITE_PAUSE);
                     HostTraffic traffic = host.start(application)) {
                 traffic.assertUndisturbed();
                 assertUnchanged(
@@ -160,7 +161,7 @@ final class KarafHostTest {
                 writers.awaitMore(10);
                 writers.finish();
                 assertThat(writers.refusals()).isEmpty();
-                assertThat(client.range(Writers.PREFIX)).isEqualTo(writers.acknowledged());
+                assertThat(client.range(Client.WRITTEN)).isEqualTo(writers.acknowledged());
                 assertThat(client.term()).isEqualTo(term);
 
                 // Karaf has installed Declarative Services for Quoin, and removes them with it.

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Writers;
 import io.grpc.ConnectivityState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -74,7 +76,7 @@ final class RestartTest {
     @Test
     void noAcknowledgedWriteIsLostWhenABundleOfTheApplyPathIsStoppedAndStarted() throws Exception {
         List<ConnectivityState> before = client.states();
-        try (Writers writers = new Writers(client)) {
+        try (Writers<String> writers = client.startWriters(Duration.ZERO)) {
             for (String bundle : BUNDLES) {
                 writers.awaitMore(WRITES_BETWEEN);
                 // It ends by itself, whatever the writers do.
@@ -91,7 +93,7 @@ final class RestartTest {
                             Stream.of(STOPPED), BUNDLES.stream().map(RestartTest::missing))
                     .toList();
             assertThat(writers.refusals()).isNotEmpty().isSubsetOf(known);
-            assertThat(client.range(Writers.PREFIX))
+            assertThat(client.range(Client.WRITTEN))
                     .as("after " + writers.acknowledged().size() + " acknowledged writes")
                     .containsAllEntriesOf(writers.acknowledged());
         }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.authenticator.Authenticator;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CarelessException;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import dev.quoin.server.concurrent.ThreadExecutors;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,6 +9,8 @@ import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
 import dev.quoin.rpc.etcdserverpb.MemberPromoteRequest;
@@ -20,10 +22,8 @@ import dev.quoin.rpc.etcdserverpb.MemberUpdateResponse;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
@@ -51,7 +51,7 @@ class ClusterServiceTest {
 
     private final ManualClock clock = new ManualClock();
     private final ManualExecutors executors = new ManualExecutors(clock);
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3).add(4, true, "m4");
     private final Membership membership = members.membership;
     private final ScriptedLoop scripted = new ScriptedLoop();
@@ -76,7 +76,7 @@ class ClusterServiceTest {
                 new Promotions(scripted.loop, membership, rules, proposing.proposals, leader, meters),
                 proposing.proposals,
                 new ReadIndexes(
-                        scripted.loop, new AppliedIndex(0), new RequestIds(1, 0), clock, 7_000, new CountedMeters()),
+                        scripted.loop, new AppliedIndex(0), new RequestIds(1, 0), clock, 7_000, new RecordingMeters()),
                 new Guard(() -> learner, CompatibilityLevel.V3_4),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 () -> 1_700_000_000L);

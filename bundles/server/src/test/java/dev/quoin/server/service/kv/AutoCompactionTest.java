@@ -3,9 +3,9 @@ package dev.quoin.server.service.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.server.fixture.CountedMeters;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
@@ -25,7 +25,7 @@ class AutoCompactionTest {
     private final List<Retention> made = new ArrayList<>();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposals proposals =
-            new Proposing(scripted, new FakeMembers().membership, clock, new CountedMeters()).proposals;
+            new Proposing(scripted, new FakeMembers().membership, clock, new RecordingMeters()).proposals;
     private final AutoCompaction compaction = new AutoCompaction(executors.timer("quoin-timer"), this::compactor);
     private int looks;
     private int failingLook;

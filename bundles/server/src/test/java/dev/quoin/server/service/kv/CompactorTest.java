@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.proposal.Proposals;
@@ -26,7 +26,7 @@ class CompactorTest {
     private final ManualClock clock = new ManualClock();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposals proposals =
-            new Proposing(scripted, new FakeMembers().membership, clock, new CountedMeters()).proposals;
+            new Proposing(scripted, new FakeMembers().membership, clock, new RecordingMeters()).proposals;
     private long revision = 1;
 
     @BeforeEach

@@ -6,10 +6,10 @@ import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.proposal.Guard;
 import org.junit.jupiter.api.Test;
 

@@ -6,14 +6,14 @@ import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseCheckpoint;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.proposal.Proposals;
@@ -32,7 +32,7 @@ class LeaseExpiryTest {
     private static final long TERM = 2;
 
     private final ManualClock clock = new ManualClock();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3);
     private final Proposals proposals = new Proposing(scripted, members.membership, clock, meters).proposals;

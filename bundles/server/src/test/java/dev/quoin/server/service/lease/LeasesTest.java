@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
@@ -15,11 +17,9 @@ import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
@@ -49,7 +49,7 @@ class LeasesTest {
     private final ManualExecutors executors = new ManualExecutors(clock);
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakeMembers members = new FakeMembers();
-    private final Proposing proposing = new Proposing(scripted, members.membership, clock, new CountedMeters());
+    private final Proposing proposing = new Proposing(scripted, members.membership, clock, new RecordingMeters());
     private final AppliedIndex applied = new AppliedIndex(0);
     private final RequestIds ids = new RequestIds(ScriptedLoop.ID, 0);
     private KeyValueState state;
@@ -63,7 +63,7 @@ class LeasesTest {
         Timer ticker = executors.timer("quoin-timer");
         LeaderCalls leader =
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
-        ReadIndexes reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, new CountedMeters());
+        ReadIndexes reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, new RecordingMeters());
         leases = new Leases(
                 () -> state.keyValues,
                 proposing.proposals,

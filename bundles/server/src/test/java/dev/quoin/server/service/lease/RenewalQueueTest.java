@@ -7,14 +7,14 @@ import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.server.apply.AppliedIndex;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
@@ -47,7 +47,12 @@ class RenewalQueueTest {
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3).version("3.4.0");
     private final ReadIndexes reads = new ReadIndexes(
-            scripted.loop, new AppliedIndex(1), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, new CountedMeters());
+            scripted.loop,
+            new AppliedIndex(1),
+            new RequestIds(ScriptedLoop.ID, 0),
+            clock,
+            7_000,
+            new RecordingMeters());
     private final LessorTerm primacy = new LessorTerm();
     private final List<Sent> sent = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
@@ -68,7 +73,7 @@ class RenewalQueueTest {
     void follow() throws Exception {
         state = new KeyValueState(clock);
         state.keyValues.lessor().grant(state.store.begin(), 1, 60);
-        Proposals proposals = new Proposing(scripted, members.membership, clock, new CountedMeters()).proposals;
+        Proposals proposals = new Proposing(scripted, members.membership, clock, new RecordingMeters()).proposals;
         renewals = new Renewals(
                 state.keyValues::lessor,
                 primacy,

@@ -6,12 +6,12 @@ import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.proposal.Proposals;
@@ -33,12 +33,17 @@ class RenewalsTest {
     private final ManualClock clock = new ManualClock();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final ReadIndexes reads = new ReadIndexes(
-            scripted.loop, new AppliedIndex(1), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, new CountedMeters());
+            scripted.loop,
+            new AppliedIndex(1),
+            new RequestIds(ScriptedLoop.ID, 0),
+            clock,
+            7_000,
+            new RecordingMeters());
     private final LessorTerm primacy = new LessorTerm();
     private final List<String> answers = new ArrayList<>();
     private final FakeMembers members = new FakeMembers().voters(1, 2).version("3.4.0");
     private final Proposals proposals =
-            new Proposing(scripted, members.membership, clock, new CountedMeters()).proposals;
+            new Proposing(scripted, members.membership, clock, new RecordingMeters()).proposals;
     private LeaseCheckpoints checkpoints;
     private KeyValueState state;
     private Renewals renewals;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
+import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.FreeSpace;
-import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
-import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.membership.Conditions;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SpaceWatchTest {
 
     private final ScriptedLoop scripted = new ScriptedLoop();
-    private final CountedMeters meters = new CountedMeters();
+    private final RecordingMeters meters = new RecordingMeters();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3).add(4, true, "m4");
     private final Proposing proposing = new Proposing(scripted, members.membership, new ManualClock(), meters);
     private final Conditions conditions = members.conditions(proposing.peers);
@@ -37,11 +37,11 @@ class SpaceWatchTest {
     private long written;
     private final SpaceWatch watch = watch(true, meters);
 
-    private SpaceWatch watch(boolean diskAlarm, CountedMeters gauges) {
+    private SpaceWatch watch(boolean diskAlarm, RecordingMeters gauges) {
         return watch(() -> free, diskAlarm, gauges);
     }
 
-    private SpaceWatch watch(LongSupplier freeBytes, boolean diskAlarm, CountedMeters gauges) {
+    private SpaceWatch watch(LongSupplier freeBytes, boolean diskAlarm, RecordingMeters gauges) {
         return new SpaceWatch(
                 freeBytes,
                 diskAlarm,
@@ -81,7 +81,7 @@ class SpaceWatchTest {
 
     @Test
     void stillReportsAFullDiskWhenItsAlarmIsTurnedOff() throws Exception {
-        CountedMeters gauges = new CountedMeters();
+        RecordingMeters gauges = new RecordingMeters();
         watch(false, gauges).run();
         assertThat(scripted.proposed()).isEmpty();
         assertThat(gauges.gauge("quoin_server_disk_nearly_full")).isOne();
@@ -126,7 +126,7 @@ class SpaceWatchTest {
             }
         };
         SpaceWatch overDisk =
-                watch(new FreeSpace(disk, DataDirectory.of(Path.of("/a"), "")), true, new CountedMeters());
+                watch(new FreeSpace(disk, DataDirectory.of(Path.of("/a"), "")), true, new RecordingMeters());
         overDisk.run();
         assertThat(scripted.proposed()).isEmpty();
         overDisk.run();

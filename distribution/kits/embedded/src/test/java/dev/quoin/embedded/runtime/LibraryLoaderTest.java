@@ -3,6 +3,7 @@ package dev.quoin.embedded.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -11,9 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,16 +93,6 @@ class LibraryLoaderTest {
     }
 
     private Path jar(String name, Class<?>... types) throws IOException {
-        Path jar = directory.resolve(name + ".jar");
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
-            for (Class<?> type : types) {
-                String file = type.getName().replace('.', '/') + ".class";
-                out.putNextEntry(new JarEntry(file));
-                try (InputStream in = type.getClassLoader().getResourceAsStream(file)) {
-                    Objects.requireNonNull(in).transferTo(out);
-                }
-            }
-        }
-        return jar;
+        return TestJar.plain().classes(types).write(directory.resolve(name + ".jar"));
     }
 }

@@ -12,16 +12,14 @@ import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Trial;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,10 +43,7 @@ final class DeploymentFileTest {
 
     @BeforeEach
     void writeJar() throws IOException {
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes().putValue("Bundle-SymbolicName", "com.example.filter;singleton:=true");
-        new JarOutputStream(Files.newOutputStream(directory.resolve("a filter.jar")), manifest).close();
+        TestJar.bundle("com.example.filter;singleton:=true").write(directory.resolve("a filter.jar"));
     }
 
     private Content parse(byte[] bytes) throws DeployException {

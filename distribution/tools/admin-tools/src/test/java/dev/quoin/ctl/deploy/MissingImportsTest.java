@@ -3,14 +3,10 @@ package dev.quoin.ctl.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,26 +25,12 @@ final class MissingImportsTest {
     }
 
     private List<String> warnings(String header, String value) throws IOException {
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes().putValue(header, value);
-        Path jar = directory.resolve("a.jar");
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
-            add(Plugin.class, out);
-            out.putNextEntry(new JarEntry("lib/b.jar"));
-            JarOutputStream nested = new JarOutputStream(out);
-            add(ByteString.class, nested);
-            nested.finish();
-        }
+        Path jar = TestJar.plain()
+                .header(header, value)
+                .classes(Plugin.class)
+                .file("lib/b.jar", TestJar.plain().classes(ByteString.class).bytes())
+                .write(directory.resolve("a.jar"));
         return MissingImports.of(jar);
-    }
-
-    private static void add(Class<?> type, JarOutputStream out) throws IOException {
-        String name = type.getName().replace('.', '/') + ".class";
-        out.putNextEntry(new JarEntry(name));
-        try (InputStream in = type.getResourceAsStream("/" + name)) {
-            in.transferTo(out);
-        }
     }
 
     @Test

@@ -1,16 +1,24 @@
-package dev.quoin.itests.support;
+package dev.quoin.itests.support.tls;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.stream.Stream;
 
-/** A self-signed certificate for the loopback address, which serves a server, a client and as their authority. It needs {@code openssl}. */
+/** A self-signed certificate for the loopback address, which serves a server, a client and as their authority. */
 public record LoopbackCertificate(Path certificate, Path key) {
     public static LoopbackCertificate create(Path directory, String name) throws IOException {
-        String openssl = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=" + name
-                + " -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout " + name + ".key -out " + name + ".crt";
-        Program.output(new ProcessBuilder(openssl.split(" ", -1)).directory(directory.toFile()));
-        return new LoopbackCertificate(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
+        try {
+            TestCertificate own = TestCertificate.authority(name)
+                    .names("localhost", "127.0.0.1")
+                    .selfSigned();
+            return new LoopbackCertificate(
+                    Files.writeString(directory.resolve(name + ".crt"), own.chainPem()),
+                    Files.writeString(directory.resolve(name + ".key"), own.keyPem()));
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
     }
 
     /** Returns the flags for mutual TLS, whose names begin with {@code peer-} or with nothing. */
