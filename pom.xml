@@ -932,7 +932,7 @@ floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
         </plugins>
       </build>
     </profile>
-    <!-- Mutation testing of one module: see "Tests that cannot fail" in CONTRIBUTING.md. -->
+    <!-- Mutation testing of one module: see "Tests that cannot fail" in itests/README.md. -->
     <profile>
       <id>pit</id>
       <build>

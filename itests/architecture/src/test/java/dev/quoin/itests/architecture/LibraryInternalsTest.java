@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the table of libraries' internals in {@code CONTRIBUTING.md} true, because it says what an upgrade can break. */
+/** Keeps the table of libraries' internals in {@code library-internals.md} true, because it says what an upgrade can break. */
 final class LibraryInternalsTest {
-    private static final String HEADING = "## Libraries' internals";
+    private static final String PAGE = "itests/architecture/library-internals.md";
     private static final Pattern PRODUCT = Pattern.compile("(bundles/|distribution/(?!examples/)).*(?<!-info)\\.java");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
@@ -39,10 +39,7 @@ final class LibraryInternalsTest {
             }
             USES.put(source, uses);
         }
-        Files.readAllLines(BuiltBundle.ROOT.resolve("CONTRIBUTING.md")).stream()
-                .dropWhile(line -> !line.equals(HEADING))
-                .skip(1)
-                .takeWhile(line -> !line.startsWith("## "))
+        Files.readAllLines(BuiltBundle.ROOT.resolve(PAGE)).stream()
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| class |"))
                 .forEach(line -> ROWS.add(row(line)));
     }
@@ -54,9 +51,7 @@ final class LibraryInternalsTest {
         ROWS.forEach(row -> row.uses().forEach(unlisted.get(row.source())::remove));
         unlisted.values().removeIf(Set::isEmpty);
 
-        assertThat(unlisted)
-                .as("use the public API, or list these under \"%s\" in CONTRIBUTING.md", HEADING)
-                .isEmpty();
+        assertThat(unlisted).as("use the public API, or list these in %s", PAGE).isEmpty();
     }
 
     @Test
@@ -73,16 +68,14 @@ final class LibraryInternalsTest {
                 }
             }
         }
-        assertThat(stale)
-                .as("remove these from \"%s\" in CONTRIBUTING.md", HEADING)
-                .isEmpty();
+        assertThat(stale).as("remove these from %s", PAGE).isEmpty();
     }
 
     @Test
     void everyNamedTestExists() throws IOException {
         List<String> named = ROWS.stream().flatMap(row -> row.tests().stream()).toList();
         assertThat(SourceFile.missingTests(named, test -> true))
-                .as("\"%s\" in CONTRIBUTING.md names tests that do not exist", HEADING)
+                .as("%s names tests that do not exist", PAGE)
                 .isEmpty();
     }
 
@@ -93,7 +86,7 @@ final class LibraryInternalsTest {
         List<Path> sources =
                 USES.keySet().stream().filter(source -> source.endsWith(file)).toList();
         assertThat(sources)
-                .as("CONTRIBUTING.md lists %s, which must match one source file", file)
+                .as("%s lists %s, which must match one source file", PAGE, file)
                 .hasSize(1);
         assertThat(code(cells[3])).as("the tests in %s", line).isNotEmpty();
         return new Row(sources.get(0), code(cells[1]), code(cells[3]));
