@@ -61,7 +61,7 @@ class ConfigurationDocumentTest {
     /** Returns the format of a sentence that says all about this flag and others like it, or nothing if it needs a row. */
     private static String sharedSentence(Flag flag, List<Flag> flags) {
         if (flag.kind() == Kind.BOOLS && notes(flag).equals("ignored; no PID; no key")) {
-            return "%s: " + flag.help() + " They take any value after `=`, or none, and have no key in the file.";
+            return "%s: " + flag.help() + " They allow any value after `=` but need none, and have no key in the file.";
         }
         if (flags.stream().anyMatch(current -> differsOnlyByPrefix(flag, current))) {
             return "At compatibility level " + levels(flag)
