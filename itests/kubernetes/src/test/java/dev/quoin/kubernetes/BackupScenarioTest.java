@@ -5,6 +5,7 @@ import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.api.release.Releases;
 import dev.quoin.itests.support.Http;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -114,8 +115,9 @@ final class BackupScenarioTest extends BackupFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.4.23, old", "3.7.0, new"})
-    void restoresARunningEtcdClusterFromAVolumeAndKeepsItsClaims(String version, String name) throws IOException {
+    @CsvSource({"3.4.23, 3.4.23, old", "3.7.0," + Releases.V3_7 + ", new"})
+    void restoresARunningEtcdClusterFromAVolumeAndKeepsItsClaims(String version, String announced, String name)
+            throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
         assumeTrue(Node.hasEtcd(version), "run itests/compat/peers/build");
         cluster.create("size: 2\nrepository: registry.example/etcd\nversion: " + version
@@ -125,7 +127,7 @@ final class BackupScenarioTest extends BackupFixture {
         String volume = "volume: {path: " + name + "/db}";
         create("EtcdBackup", name, "etcdEndpoints: " + quoted(cluster.endpoints()), "storageType: Volume", volume);
         awaitPhase("etcdbackup/" + name, "Succeeded");
-        assertThat(status("etcdbackup/" + name, "etcdVersion")).isEqualTo(version);
+        assertThat(status("etcdbackup/" + name, "etcdVersion")).isEqualTo(announced);
         try (EtcdConnection etcd = cluster.connect()) {
             etcd.client().put("k-later", "lost").join();
         }

@@ -83,9 +83,9 @@ final class UnnoticedChecksTest {
                     .credentials("app", "secret")
                     .build()) {
                 CompletableFuture<ConnectionState> state = new CompletableFuture<>();
-                try (ConnectionMonitor unused = client.onConnectionState(state::complete)) {
-                    assertThat(state.join()).isEqualTo(ConnectionState.CONNECTED);
-                }
+                ConnectionMonitor monitor = client.onConnectionState(state::complete);
+                assertThat(state.join()).isEqualTo(ConnectionState.CONNECTED);
+                monitor.close();
                 relay.stall();
                 CompletableFuture<?> put = client.put("app/key", "value");
                 member.await("a probe", () -> hasAnsweredARead("PermissionDenied"));
