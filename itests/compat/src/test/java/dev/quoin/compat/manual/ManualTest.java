@@ -138,6 +138,8 @@ class ManualTest {
     private String run(String... lines) throws Exception {
         Path bin = Distribution.program("etcd").getParent().toAbsolutePath();
         Files.createSymbolicLink(directory.resolve("bin"), bin);
+        // With --members, the client port is the one below the peer port.
+        int peerPort = Ports.freeWithPortBelow();
         String script = ("trap 'kill -9 $(jobs -p) 2>/dev/null || :; wait' EXIT\n"
                         + "export ETCDCTL_ENDPOINTS=127.0.0.1:2379 ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s\n"
                         + new Page("README.md").take("export PATH") + "\n"
@@ -145,8 +147,8 @@ class ManualTest {
                 .replace("etcdctl --endpoints", "env -u ETCDCTL_ENDPOINTS etcdctl --endpoints")
                 .replace("10.0.0.", "127.0.0.")
                 .replace("localhost", "127.0.0.1")
-                .replace(":2379", ":" + Ports.free())
-                .replace(":2380", ":" + Ports.free())
+                .replace(":2379", ":" + (peerPort - 1))
+                .replace(":2380", ":" + peerPort)
                 .replace("/var/lib/", "./")
                 .replace("=/backup/", "=./backup-");
         Path log = directory.resolve("output");
