@@ -7,7 +7,7 @@
 
   <groupId>dev.quoin</groupId>
   <artifactId>quoin</artifactId>
-  <version>1.4.0-SNAPSHOT</version>
+  <version>1.4.0</version>
   <packaging>pom</packaging>
   <name>Quoin</name>
   <description>An etcd that can be taken apart</description>
