@@ -15,7 +15,7 @@ exit /b 1
 
 :options
 set _quoin_options="@%_quoin_lib%\bulk.options" -Djdk.http.auth.tunneling.disabledSchemes= %QUOIN_JAVA_OPTS%
-if %1==etcdctl set _quoin_options="@%_quoin_lib%\bulk.options" -Djdk.http.auth.tunneling.disabledSchemes= -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 %QUOIN_ETCDCTL_OPTS%
+if %1==etcdctl set _quoin_options="@%_quoin_lib%\bulk.options" -Djdk.http.auth.tunneling.disabledSchemes= %QUOIN_ETCDCTL_OPTS%
 if not %1==etcd goto run
 set "_quoin_heap=-XX:MaxRAMPercentage=25"
 if defined QUOIN_HEAP set "_quoin_heap=-Xmx%QUOIN_HEAP%"

@@ -1,5 +1,6 @@
 package dev.quoin.launcher;
 
+import dev.quoin.launcher.process.DnsCache;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +18,7 @@ public final class Named {
     /** Takes the name, the program's main class, and the program's arguments. */
     public static void main(String[] arguments) throws Throwable {
         rename(arguments[0]);
+        DnsCache.shorten();
         String[] command = Arrays.copyOfRange(arguments, 1, arguments.length);
         System.setProperty("sun.java.command", String.join(" ", command));
         try {

@@ -1,6 +1,7 @@
 package dev.quoin.launcher;
 
 import dev.quoin.gocompat.os.WindowsArguments;
+import dev.quoin.launcher.process.DnsCache;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
@@ -34,6 +35,7 @@ public final class WindowsMain {
 
     /** Takes only the name of the program. */
     public static void main(String[] name) throws Throwable {
+        DnsCache.shorten();
         List<String> arguments =
                 WindowsArguments.split(Objects.requireNonNullElse(System.getenv(WindowsArguments.VARIABLE), ""));
         switch (name[0]) {

@@ -67,6 +67,25 @@ class ShippedEtcdctlTest {
         }
     }
 
+    /** The JVM would remember the failure for 10 s. The hosts file is a pipe that is empty for the first lookup only. */
+    @Test
+    void asksAgainForANameThatDidNotResolve(@TempDir Path directory) throws Exception {
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"))) {
+            ProcessBuilder shell = new ProcessBuilder("sh", "-c", """
+                            mkfifo hosts
+                            echo '127.0.0.1 late.test' >known
+                            { mv known hosts; } >hosts &
+                            etcdctl --dial-timeout=9s --command-timeout=9s put key value
+                            """)
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true);
+            shell.environment().put("PATH", Distribution.program("etcdctl").getParent() + ":" + System.getenv("PATH"));
+            shell.environment().put("ETCDCTL_ENDPOINTS", "late.test:" + server.clientPort());
+            shell.environment().put("QUOIN_ETCDCTL_OPTS", "-Djdk.net.hosts.file=hosts");
+            assertThat(Program.output(shell)).isEqualTo("OK\n");
+        }
+    }
+
     @Test
     void endsOnSigtermAsTheFirstProcessOfAContainer(@TempDir Path directory) throws Exception {
         try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"))) {
