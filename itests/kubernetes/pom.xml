@@ -103,7 +103,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1 ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false
-            -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</argLine>
+            -Dsun.net.inetaddr.ttl=0</argLine>
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
             <peers>${peers}</peers>

@@ -51,9 +51,8 @@ spec:
                 counter-2=http://counter-2.counter-pods:2380
             - name: QUOIN_MEMBER_DATADIRECTORY
               value: /data/quoin
-            # A new pod has a new address, and by default the JVM keeps the old one for 30 s.
             - name: JAVA_TOOL_OPTIONS
-              value: -Xmx256m -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1
+              value: -Xmx256m -XX:+ExitOnOutOfMemoryError
           ports:
             - {name: http, containerPort: 8080}
             - {name: client, containerPort: 2379}

@@ -2,6 +2,7 @@ package com.example.counter;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.Ownership;
+import java.security.Security;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -25,6 +26,9 @@ public class CounterApplication {
     }
 
     public static void main(String[] arguments) {
+        // A new pod has a new address. By default, the JVM keeps the old one for 30 s, and a failed lookup for 10 s.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         SpringApplication.run(CounterApplication.class, arguments);
     }
 
