@@ -59,9 +59,11 @@ class LearnerTest {
                     () -> cluster.etcdctl(learner, "get", "key", "--consistency=s")
                             .text()
                             .equals("key\nvalue\n"));
-            answers.add(cluster.etcdctl(learner, "get", "key"));
+            // etcdctl tries a read or a grant 100 times, and its pauses alone take half of the default time-out.
+            String timeout = "--command-timeout=60s";
+            answers.add(cluster.etcdctl(learner, "get", "key", timeout));
             answers.add(cluster.etcdctl(learner, "put", "key", "other"));
-            answers.add(cluster.etcdctl(learner, "lease", "grant", "100"));
+            answers.add(cluster.etcdctl(learner, "lease", "grant", "100", timeout));
             answers.add(cluster.etcdctl(learner, "member", "list"));
             answers.add(cluster.etcdctl(initial, "move-leader", id));
 
