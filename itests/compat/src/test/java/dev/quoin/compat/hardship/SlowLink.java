@@ -19,6 +19,9 @@ enum SlowLink {
 
     static final int SNAPSHOT_COUNT = 1_000;
 
+    /** Quoin keeps at most a sixteenth of its heap behind a snapshot, and that must hold the missed bytes. */
+    static final String HEAP = "1g";
+
     private static final long BITS_PER_SECOND = 10_000_000;
     private static final int ROUND_TRIP_MILLIS = 60;
 
