@@ -109,7 +109,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-03T17:37:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T17:59:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <!--
