@@ -21,7 +21,6 @@ import dev.quoin.server.service.cluster.ClusterModule;
 import dev.quoin.server.service.cluster.PeerAuthorization;
 import dev.quoin.server.service.kv.KvModule;
 import dev.quoin.server.service.lease.LeaseModule;
-import dev.quoin.server.service.lease.RenewalBatches;
 import dev.quoin.server.service.maintenance.MaintenanceModule;
 import dev.quoin.server.service.v2.V2Module;
 import dev.quoin.server.status.LocalMember;
@@ -112,7 +111,7 @@ final class Services {
         if (automatic.answer(request, responder, auth.service())) {
             return;
         }
-        if (request.path().startsWith(QuoinHandlers.PATH) && !request.path().equals(RenewalBatches.PATH)) {
+        if (request.path().startsWith(QuoinHandlers.PATH) && !PeerHandlers.hasOwnPath(request.path())) {
             quoinHandlers.handle(request, responder);
         } else {
             PeerAuthorization.check(auth.service(), request, responder, () -> peerHandlers.handle(request, responder));

@@ -43,11 +43,17 @@ public final class PeerHandlers {
         this.clusterId = clusterId;
     }
 
+    /** Whether this class answers a path that etcd lacks. */
+    public static boolean hasOwnPath(String path) {
+        return path.equals(RenewalBatches.PATH) || path.equals(MembersHandler.READINESS);
+    }
+
     /** Answers 404 for an unknown path. Runs on an event loop. */
     public void handle(HttpRequest request, HttpResponder responder) {
         String path = request.path();
         switch (path) {
             case "/members" -> members.list(request, responder);
+            case MembersHandler.READINESS -> members.readiness(request, responder);
             case "/members/hashkv" -> hashKv.handle(request, responder);
             case "/leases" -> leases.renew(request, responder);
             case RenewalBatches.PATH -> leases.renewBatch(request, responder);

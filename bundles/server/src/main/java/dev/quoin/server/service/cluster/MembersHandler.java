@@ -22,6 +22,9 @@ public final class MembersHandler {
 
     public static final String PROMOTE = "/members/promote/";
 
+    /** Asks the leader whether the learner {@code ?id=} is ready for its promotion, and changes nothing. */
+    public static final String READINESS = "/quoin/learner";
+
     private static final Logger LOG = LoggerFactory.getLogger(MembersHandler.class);
 
     private final Membership membership;
@@ -60,6 +63,25 @@ public final class MembersHandler {
                         .setCause(failure)
                         .log("failed to promote a member");
                 refuse(responder, failure);
+            }
+        });
+    }
+
+    /** Answers 200 for a learner that is ready and 412 for one that is not. A member that does not lead answers 500. */
+    public void readiness(HttpRequest request, HttpResponder responder) {
+        if (Responses.refusedMethod(request, responder, "POST")) {
+            return;
+        }
+        OptionalLong id = parse(request.parameter("id"));
+        if (id.isEmpty()) {
+            refuse(responder, 400, "id is not a number");
+            return;
+        }
+        promotions.checkReadiness(id.getAsLong(), unready -> {
+            if (unready == null) {
+                Responses.ok(responder, Responses.TEXT, clusterId, "");
+            } else {
+                refuse(responder, new MemberException(unready));
             }
         });
     }

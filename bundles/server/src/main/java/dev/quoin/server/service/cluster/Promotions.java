@@ -21,13 +21,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Promotes learners to voters. Only the leader knows whether a learner is ready: whether its log reaches nine tenths of the
- * leader's. Other members ask the leader over its peer port.
+ * Promotes learners to voters. Only the leader knows whether a learner {@link #follows follows its log}, so other
+ * members ask the leader over its peer port.
  */
 public final class Promotions {
     private static final Logger LOG = LoggerFactory.getLogger(Promotions.class);
@@ -98,41 +99,98 @@ public final class Promotions {
         });
     }
 
+    /**
+     * Promotes a learner that this member has admitted by {@code --members}. There is no token that the leader could
+     * check, so a follower only asks it whether the learner is ready, and makes the proposal itself. Any thread.
+     */
+    public void promoteAdmitted(long id, Completion completion) {
+        Question question =
+                new Question(MembersHandler.READINESS + "?id=" + Long.toUnsignedString(id), Map.of(), new byte[0]);
+        leader.ask(question, new LeaderCalls.Caller() {
+            @Override
+            public Runnable here() {
+                return () -> promoteHere(id, completion);
+            }
+
+            @Override
+            public @Nullable Runnable take(PeerResponse response) {
+                Runnable promotion = () -> propose(id, failure -> complete(completion, failure));
+                Runnable refusal = refused(EtcdError.LEARNER_NOT_READY, completion);
+                return switch (response.status()) {
+                    case OK -> promotion;
+                    case PRECONDITION_FAILED -> refusal;
+                    // etcd and earlier releases do not know the question.
+                    case NOT_FOUND -> hasPublished(id) ? promotion : refusal;
+                    default -> null;
+                };
+            }
+
+            @Override
+            public void failed(EtcdError error) {
+                completion.complete(List.of(), new MemberException(error));
+            }
+        });
+    }
+
+    /** A member publishes its client URLs once it is in contact with the leader. */
+    private boolean hasPublished(long id) {
+        ClusterMember learner = membership.member(id);
+        return learner != null && !learner.clientUrls().isEmpty();
+    }
+
+    /** Tells why a learner is not ready, or null if it is. Any thread; {@code answer} runs on Raft's. */
+    void checkReadiness(long id, Consumer<@Nullable EtcdError> answer) {
+        loop.inspect(raft -> answer.accept(unreadiness(id, raft.status())));
+    }
+
     private void promoteHere(long id, Completion completion) {
-        loop.inspect(raft -> {
-            EtcdError refusal = refusal(id, raft.status());
+        checkReadiness(id, unready -> {
+            EtcdError refusal = unready == null ? rules.promotionRefusal() : unready;
             if (refusal == null) {
-                propose(id, completion);
+                propose(id, failure -> finish(completion, failure));
             } else {
                 finish(completion, new MemberException(refusal));
             }
         });
     }
 
-    private @Nullable EtcdError refusal(long id, Status status) {
+    private static @Nullable EtcdError unreadiness(long id, Status status) {
         Status.Progress own = status.progress().get(status.id());
         if (own == null) {
             return EtcdError.NOT_LEADER;
         }
         // An id that is unknown or not a learner is refused when the entry is applied.
         Status.Progress learner = status.progress().get(id);
-        if (learner != null && learner.match() < own.match() * READY) {
-            return EtcdError.LEARNER_NOT_READY;
-        }
-        return rules.promotionRefusal();
+        return learner == null || follows(learner, own.match(), status.firstIndex())
+                ? null
+                : EtcdError.LEARNER_NOT_READY;
     }
 
-    private void propose(long id, Completion completion) {
+    /**
+     * Whether a learner has nine tenths of the leader's entries, as etcd demands, and gets the others without a snapshot.
+     * After a long history, nine tenths may end far before the first entry that the leader has.
+     *
+     * @param firstIndex the first entry in the leader's memory. Earlier ones may be on its disk, which shows only in
+     *     that the learner is taking them.
+     */
+    private static boolean follows(Status.Progress learner, long leaderMatch, long firstIndex) {
+        if (learner.match() < leaderMatch * READY || learner.state() == Status.ProgressState.SNAPSHOT) {
+            return false;
+        }
+        return learner.match() + 1 >= firstIndex
+                || (learner.state() == Status.ProgressState.REPLICATE && learner.recentActive());
+    }
+
+    private void propose(long id, Consumer<@Nullable MemberException> done) {
         byte[] context = MembershipJson.promotion(id).getBytes(StandardCharsets.UTF_8);
         proposals.propose(
                 proposal -> ConfChange.single(proposal, ConfChangeType.ADD_NODE, id, context),
-                outcome -> finish(completion, outcome.failure()));
+                outcome -> done.accept(outcome.failure()));
     }
 
     private void finish(Completion completion, @Nullable MemberException failure) {
         if (failure == null) {
             successes.increment();
-            completion.complete(membership.members(), null);
         } else {
             meters.counter(
                             "etcd_server_learner_promote_failures",
@@ -141,8 +199,12 @@ public final class Promotions {
                             "Reason",
                             failure.text())
                     .increment();
-            completion.complete(List.of(), failure);
         }
+        complete(completion, failure);
+    }
+
+    private void complete(Completion completion, @Nullable MemberException failure) {
+        completion.complete(failure == null ? membership.members() : List.of(), failure);
     }
 
     /** A task that completes the promotion with the leader's response; null if the request is to be sent again. */

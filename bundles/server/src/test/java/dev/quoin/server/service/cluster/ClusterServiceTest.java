@@ -6,6 +6,10 @@ import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeSingle;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.raft.EntryType;
+import dev.quoin.api.raft.HardState;
+import dev.quoin.api.raft.Status;
+import dev.quoin.api.raft.Status.Progress;
+import dev.quoin.api.raft.Status.ProgressState;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
@@ -40,6 +44,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +68,8 @@ class ClusterServiceTest {
     private final Reconfiguration rules =
             new Reconfiguration(true, membership, new Connections(ScriptedLoop.ID, peers, clock));
     private boolean learner;
+    private final Promotions promotions =
+            new Promotions(scripted.loop, membership, rules, proposing.proposals, leader, meters);
     private ClusterService clusters;
 
     @BeforeEach
@@ -73,7 +81,7 @@ class ClusterServiceTest {
         clusters = new ClusterService(
                 membership,
                 rules,
-                new Promotions(scripted.loop, membership, rules, proposing.proposals, leader, meters),
+                promotions,
                 proposing.proposals,
                 new ReadIndexes(
                         scripted.loop, new AppliedIndex(0), new RequestIds(1, 0), clock, 7_000, new RecordingMeters()),
@@ -190,6 +198,49 @@ class ClusterServiceTest {
         assertThat(meters.count("etcd_server_learner_promote_successes")).isEqualTo(1);
     }
 
+    /** The leader has the entries from 9,901 to 10,000 in memory. */
+    @ParameterizedTest
+    @CsvSource({
+        "it is up to date,                      REPLICATE, 10000, true,  true",
+        "it has not answered since a quorum check, REPLICATE, 9950, false, true",
+        "a message to it was dropped,           PROBE,     9900,  true,  true",
+        "it takes entries from the disk,        REPLICATE, 9500,  true,  true",
+        "it receives a snapshot,                SNAPSHOT,  9950,  true,  false",
+        "it waits for another snapshot,         PROBE,     9899,  true,  false",
+        "it hangs and has been left behind,     REPLICATE, 9500,  false, false",
+    })
+    void promotesOnlyALearnerThatFollowsTheLog(
+            String what, ProgressState state, long match, boolean active, boolean promoted) throws Exception {
+        scripted.leads(ScriptedLoop.ID);
+        Map<Long, Progress> progress = Map.of(
+                1L, new Progress(ProgressState.REPLICATE, 10_000, 10_001, 0, true, false, 0, false),
+                4L, new Progress(state, match, match + 1, 0, active, false, 0, true));
+        scripted.raft.status = new Status(
+                1, HardState.EMPTY, scripted.raft.state, 10_000, 10_000, 9_901, 0, scripted.raft.confState(), progress);
+        RecordedReply<MemberPromoteResponse> answer = promote(4);
+        List<String> admitted = promoteAdmitted();
+        scripted.settle();
+        scripted.settle();
+        assertThat(scripted.raft.changes).as(what).hasSize(promoted ? 2 : 0);
+        if (!promoted) {
+            assertThat(answer.failure()).isEqualTo(EtcdError.LEARNER_NOT_READY.text());
+            assertThat(admitted).containsExactly(EtcdError.LEARNER_NOT_READY.text());
+        }
+    }
+
+    @Test
+    void proposesAnAdmittedLearnerOnlyWhenTheLeaderFindsItReady() throws Exception {
+        scripted.leads(2);
+        peers.answers("http://p:2", 412, EtcdError.LEARNER_NOT_READY.text() + "\n");
+        assertThat(promoteAdmitted()).containsExactly(EtcdError.LEARNER_NOT_READY.text());
+        assertThat(peers.asked).containsExactly("POST http://p:2/quoin/learner?id=4");
+        peers.answers("http://p:2", 200, "");
+        List<String> outcome = promoteAdmitted();
+        assertThat(onlyChange().changes()).containsExactly(new ConfChangeSingle(ConfChangeType.ADD_NODE, 4));
+        proposing.proposals.answerConfChange(onlyChange().id(), "");
+        assertThat(outcome).containsExactly("promoted");
+    }
+
     @Test
     void asksTheLeaderToPromote() throws Exception {
         scripted.leads(2);
@@ -274,6 +325,12 @@ class ClusterServiceTest {
         clusters.promote(
                 Caller.ANONYMOUS, MemberPromoteRequest.newBuilder().setID(id).build(), answer);
         return answer;
+    }
+
+    private List<String> promoteAdmitted() {
+        List<String> outcome = new CopyOnWriteArrayList<>();
+        promotions.promoteAdmitted(4, (after, failure) -> outcome.add(failure == null ? "promoted" : failure.text()));
+        return outcome;
     }
 
     private ConfChange onlyChange() throws InterruptedException {
