@@ -91,7 +91,7 @@ final class EtcdServer implements AutoCloseable {
         peers = new PeerPath(
                 settings, dependencies, booted, state, checkpoints, this::toldOfRemoval, this::heardOtherLeader);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
-        peers.connect(consensus, this::takesMessages, observer::fatal);
+        peers.connect(consensus, this::takesMessages, () -> integrity().suspect(), observer::fatal);
 
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
         quota = state.quota(options, dependencies.meters());

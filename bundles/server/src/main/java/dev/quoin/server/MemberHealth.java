@@ -89,6 +89,11 @@ record MemberHealth(EtcdServer member) implements Health {
     }
 
     @Override
+    public String snapshotProblem() {
+        return member.peers().snapshotProblem();
+    }
+
+    @Override
     public String difference() {
         return member.integrity().difference();
     }

@@ -7,6 +7,7 @@ import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
+import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -27,6 +28,7 @@ import dev.quoin.server.snapshot.SnapshotReceiver;
 import dev.quoin.server.snapshot.SnapshotSender;
 import dev.quoin.server.snapshot.SnapshotTaker;
 import dev.quoin.server.snapshot.SnapshotTrees;
+import dev.quoin.server.snapshot.SpareCopies;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
 import java.util.List;
@@ -51,6 +53,7 @@ final class PeerPath implements AutoCloseable {
     private final ReplicatedState state;
     private final ReceivedDatabases databases;
     private final SnapshotInstall install;
+    private final Checkpoints checkpoints;
     private @Nullable SnapshotReceiver receiver;
 
     PeerPath(
@@ -89,7 +92,14 @@ final class PeerPath implements AutoCloseable {
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), dependencies.disk());
         sender = new SnapshotSender(
-                peers.transport(), dependencies.images(), state::store, formats, trees, dependencies.executors());
+                peers.transport(),
+                dependencies.images(),
+                state::store,
+                formats,
+                trees,
+                dependencies.clock(),
+                dependencies.executors());
+        this.checkpoints = checkpoints;
         databases = new ReceivedDatabases(options.directory(), dependencies.disk(), dependencies.images());
         install = new SnapshotInstall(
                 options.directory(),
@@ -140,11 +150,21 @@ final class PeerPath implements AutoCloseable {
         return trees;
     }
 
-    /** Routes incoming messages and snapshots to the Raft loop. Call it before the executors start. */
-    void connect(Consensus consensus, BooleanSupplier takesMessages, Consumer<Throwable> fatal) {
+    /**
+     * Routes incoming messages and snapshots to the Raft loop. Call it before the executors start.
+     *
+     * @param damaged whether the store may be damaged
+     */
+    void connect(
+            Consensus consensus, BooleanSupplier takesMessages, BooleanSupplier damaged, Consumer<Throwable> fatal) {
+        SpareCopies spare = new SpareCopies(
+                checkpoints,
+                state::store,
+                new FreeSpace(dependencies.disk(), options.directory()),
+                () -> state.applied().get() >= consensus.loop().committed() && !damaged.getAsBoolean());
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
         receiver = new SnapshotReceiver(
-                databases, trees, state.checks(), consensus.loop(), dependencies.executors(), fatal);
+                databases, spare, trees, state.checks(), consensus.loop(), dependencies.executors(), fatal);
         peers.connect(consensus.loop(), sender, receiver, takesMessages);
     }
 
@@ -185,6 +205,12 @@ final class PeerPath implements AutoCloseable {
     /** Whether a snapshot from the leader is being installed. */
     boolean installing() {
         return install.underWay();
+    }
+
+    /** Why this member cannot save the snapshot that it needs, or the empty string. */
+    String snapshotProblem() {
+        SnapshotReceiver open = receiver;
+        return open == null ? "" : open.problem();
     }
 
     /** Closes the connections, so that no further message or snapshot arrives. */

@@ -20,12 +20,14 @@ import dev.quoin.snapshot.BboltImages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,30 @@ final class StoreTransferTest {
         await(() -> network.lastRefusal != null);
         network.meddling = bytes -> bytes;
         await(() -> hasAll(away));
+    }
+
+    @Test
+    void aMemberWithAFullDiskGivesUpItsCheckpointSaysWhyAndIsTriedAgainLater() throws Exception {
+        startThree();
+        WiredMember away = away();
+        Path checkpoint = AWAY.resolve("0000000000000001.checkpoint");
+        away.disk.create(checkpoint).close();
+        away.stalling.usableBytes(64 << 20);
+        away.stalling.refuseFiles("snap/tmp");
+        List<Long> sent = new CopyOnWriteArrayList<>();
+        network.meddling = bytes -> {
+            sent.add(System.nanoTime());
+            return bytes;
+        };
+        network.isolate(away.id(), false);
+        await(() -> sent.size() >= 2);
+        assertThat(Duration.ofNanos(sent.get(1) - sent.get(0))).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+        await(() -> !away.disk.exists(checkpoint));
+        assertThat(new MemberHealth(away.member).snapshotProblem()).contains("No space left on device");
+
+        away.stalling.refuseFiles("nothing");
+        await(() -> hasAll(away));
+        assertThat(new MemberHealth(away.member).snapshotProblem()).isEmpty();
     }
 
     @Test

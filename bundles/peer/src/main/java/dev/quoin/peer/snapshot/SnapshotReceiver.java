@@ -180,7 +180,7 @@ public final class SnapshotReceiver implements HttpUpload {
         } catch (IOException | RuntimeException e) {
             sink.discard();
             counted.end(false, 0);
-            saveFailed(log(message, snapshot), e);
+            saveFailed(describe(LOG.atWarn(), message, snapshot), e);
             return false;
         }
         if (meters != null) {
@@ -239,8 +239,11 @@ public final class SnapshotReceiver implements HttpUpload {
     }
 
     private LoggingEventBuilder log(Message message, Snapshot snapshot) {
-        return LOG.atInfo()
-                .addKeyValue("local-member-id", Long.toHexString(local.memberId()))
+        return describe(LOG.atInfo(), message, snapshot);
+    }
+
+    private LoggingEventBuilder describe(LoggingEventBuilder line, Message message, Snapshot snapshot) {
+        return line.addKeyValue("local-member-id", Long.toHexString(local.memberId()))
                 .addKeyValue("remote-snapshot-sender-id", Long.toHexString(message.from()))
                 .addKeyValue("incoming-snapshot-index", snapshot.index())
                 .addKeyValue("incoming-snapshot-message-size-bytes", envelope.size());

@@ -9,6 +9,7 @@ public final class PostRefusal {
 
     private static final int TAKEN = 204;
     private static final int PRECONDITION = 412;
+    private static final int REASON_CHARS_MAX = 500;
 
     private PostRefusal() {}
 
@@ -21,7 +22,13 @@ public final class PostRefusal {
                 body.equals("incompatible version") || body.equals("cluster ID mismatch")
                         ? body
                         : "unhandled error \"" + body + "\" when precondition failed";
-            default -> "unexpected http status " + status + " while posting to \"" + url + "\"";
+            default -> "unexpected http status " + status + " while posting to \"" + url + "\"" + reason(body);
         };
+    }
+
+    /** The receiver's own words, such as that its disk is full. */
+    private static String reason(String body) {
+        String line = body.lines().findFirst().orElse("").strip();
+        return line.isEmpty() ? "" : ": " + line.substring(0, Math.min(line.length(), REASON_CHARS_MAX));
     }
 }

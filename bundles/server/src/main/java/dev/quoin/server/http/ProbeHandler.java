@@ -120,6 +120,7 @@ public final class ProbeHandler {
             warn(lines, checks, MEMBERSHIP, member.membershipWarning());
             warn(lines, checks, REPLICAS, member.difference());
             warn(lines, checks, STORED, member.fence().isEmpty() ? member.damage() : "");
+            warn(lines, checks, LINEARIZABLE, member.snapshotProblem());
         });
         warn(lines, checks, FILTERS, filterProblems(false));
         if (withSettings) {

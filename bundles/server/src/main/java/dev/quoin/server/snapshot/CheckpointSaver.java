@@ -16,7 +16,7 @@ record CheckpointSaver(
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointSaver.class);
 
     /** Disk space that checkpoints, and the log that is kept for them, leave free: two segments of the log. */
-    private static final long SPARE_BYTES = 128L << 20;
+    static final long SPARE_BYTES = 128L << 20;
 
     /**
      * Saves a checkpoint. For a durable store it is a spare copy, which etcd does not have, so a failure must not stop

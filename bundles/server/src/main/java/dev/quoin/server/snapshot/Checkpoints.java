@@ -15,6 +15,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,9 @@ public final class Checkpoints {
     private final DatabaseImages images;
     private volatile Written written = Written.NOTHING;
 
+    /** Whether the checkpoint that is being written has been given up. */
+    private volatile boolean givenUp;
+
     /** The progress of the checkpoint that is being written; zeros while none is. */
     record Written(long bytes, long bytesTotal) {
         private static final Written NOTHING = new Written(0, 0);
@@ -64,7 +68,7 @@ public final class Checkpoints {
     }
 
     /** Indexes of the checkpoints, newest first. */
-    public List<Long> indexes() throws IOException {
+    public synchronized List<Long> indexes() throws IOException {
         List<Long> indexes = new ArrayList<>();
         for (String name : disk.list(directory.snap())) {
             if (name.length() == INDEX_DIGITS + SUFFIX.length() && name.endsWith(SUFFIX)) {
@@ -117,7 +121,10 @@ public final class Checkpoints {
     /** Writes a checkpoint of a pinned state and makes it durable. */
     public void write(long index, BackendSnapshot pinned) throws IOException {
         Path file = directory.checkpoint(index);
-        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
+        Path temporary = unfinished(index);
+        synchronized (this) {
+            givenUp = false;
+        }
         disk.delete(temporary);
         var image = images.prepare(pinned);
         try (DiskFile target = disk.create(temporary)) {
@@ -153,7 +160,7 @@ public final class Checkpoints {
     /** Makes a hard link to etcd's database a durable checkpoint. The running member replaces it by one with a digest. */
     public void link(long index, Path database) throws IOException {
         Path file = directory.checkpoint(index);
-        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
+        Path temporary = unfinished(index);
         try {
             disk.link(database, temporary);
             try (DiskFile linked = disk.open(temporary)) {
@@ -172,14 +179,22 @@ public final class Checkpoints {
         return disk.exists(file) && isLargeWithoutDigest(file);
     }
 
+    private Path unfinished(long index) {
+        Path file = directory.checkpoint(index);
+        return file.resolveSibling(file.getFileName() + UNFINISHED);
+    }
+
     /** Appends to a file at the store's copy rate, and syncs in pieces. */
-    private static WritableByteChannel throttled(DiskFile file, BackendSnapshot source) throws IOException {
+    private WritableByteChannel throttled(DiskFile file, BackendSnapshot source) throws IOException {
         WritableByteChannel end = file.appender();
         return new WritableByteChannel() {
             private long unsynced;
 
             @Override
             public int write(ByteBuffer bytes) throws IOException {
+                if (givenUp) {
+                    throw new IOException("the leader's snapshot needs the disk space");
+                }
                 int count = end.write(bytes);
                 unsynced += count;
                 if (unsynced >= UNSYNCED_BYTES_MAX) {
@@ -213,6 +228,31 @@ public final class Checkpoints {
 
     Written written() {
         return written;
+    }
+
+    /**
+     * Deletes all checkpoints, and makes the one that is being written fail.
+     *
+     * @param spare whether the member can do without them. Whoever comes to need one after this was asked finds none.
+     * @return whether a checkpoint was deleted
+     */
+    boolean giveUp(BooleanSupplier spare) throws IOException {
+        List<Long> all;
+        synchronized (this) {
+            if (!spare.getAsBoolean()) {
+                return false;
+            }
+            givenUp = true;
+            all = indexes();
+            // Freeing a large file takes long, and must not hold the lock.
+            for (long index : all) {
+                disk.rename(directory.checkpoint(index), unfinished(index));
+            }
+        }
+        for (long index : all) {
+            disk.discard(unfinished(index));
+        }
+        return !all.isEmpty();
     }
 
     /** Deletes the checkpoints before an index, for which the WAL must have a snapshot record. */

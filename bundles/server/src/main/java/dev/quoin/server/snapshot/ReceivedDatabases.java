@@ -31,6 +31,9 @@ public final class ReceivedDatabases {
     static final String UNFINISHED = "tmp";
     private static final int INDEX_DIGITS = 16;
 
+    /** An engine's files may be this many times as large as the bbolt file that they are filled from. */
+    private static final int ENGINE_OVERHEAD = 2;
+
     private final DataDirectory directory;
     private final Disk disk;
     private final DatabaseImages images;
@@ -81,6 +84,16 @@ public final class ReceivedDatabases {
         } catch (IOException | RuntimeException e) {
             disk.delete(database);
             throw e;
+        }
+    }
+
+    /** An estimate of the disk space that installing a complete database takes. A store's files are used as they are. */
+    long bytesToInstall(Path database) throws IOException {
+        if (isStore(database)) {
+            return 0;
+        }
+        try (DiskFile file = disk.openReadOnly(database)) {
+            return ENGINE_OVERHEAD * file.size();
         }
     }
 

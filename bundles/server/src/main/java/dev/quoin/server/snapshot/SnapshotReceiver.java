@@ -26,15 +26,21 @@ public final class SnapshotReceiver implements AutoCloseable {
     private static final int WAITING_MAX = 2;
 
     private final ReceivedDatabases databases;
+    private final SpareCopies spare;
     private final SnapshotTrees trees;
     private final SnapshotChecks checks;
     private final Consumer<Throwable> fatal;
     private final RaftLoop loop;
     private final MemberExecutors.Pool pool;
+    private volatile @Nullable Failure failure;
+
+    /** Why a snapshot was not saved, and the commit index at that time. */
+    private record Failure(String reason, long committed) {}
 
     /** @param fatal stops the member */
     public SnapshotReceiver(
             ReceivedDatabases databases,
+            SpareCopies spare,
             SnapshotTrees trees,
             SnapshotChecks checks,
             RaftLoop loop,
@@ -43,6 +49,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         this.checks = checks;
         this.fatal = fatal;
         this.databases = databases;
+        this.spare = spare;
         this.trees = trees;
         this.loop = loop;
         this.pool = executors.pool("quoin-receive-snapshot", 1, WAITING_MAX);
@@ -50,7 +57,19 @@ public final class SnapshotReceiver implements AutoCloseable {
 
     /** The sink for an incoming database of this media type. Any thread. */
     public SnapshotSink sink(String mediaType) {
-        return databases.sink(mediaType);
+        return new WatchedSink(databases.sink(mediaType), spare, this::failed);
+    }
+
+    /** Why the last snapshot was not saved, until the member has got any further; else the empty string. Any thread. */
+    public String problem() {
+        Failure last = failure;
+        return last == null || loop.committed() > last.committed()
+                ? ""
+                : "cannot save the leader's snapshot: " + last.reason();
+    }
+
+    private void failed(Throwable why) {
+        failure = new Failure(String.valueOf(why.getMessage()), loop.committed());
     }
 
     /** Writes the v2 tree of an incoming snapshot to a file. A thread that may wait for the disk. */
@@ -92,6 +111,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         boolean accepted = SafeCaller.run(
                 () -> {
                     checkTree(tree, state);
+                    spare.makeRoom(databases.bytesToInstall(state));
                     databases.accept(state, snapshot.index());
                 },
                 e -> {
@@ -100,6 +120,7 @@ public final class SnapshotReceiver implements AutoCloseable {
                             .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))
                             .addKeyValue("incoming-snapshot-index", snapshot.index())
                             .log("refused a snapshot's database: " + e.getMessage());
+                    failed(e);
                     tree.discard();
                     done.accept(e);
                     // Raft ignores a snapshot that is outdated or from an earlier term, so such a one is no reason to

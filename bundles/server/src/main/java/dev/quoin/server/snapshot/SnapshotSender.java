@@ -3,6 +3,7 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreFiles;
+import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.mvcc.IndexImage;
 import dev.quoin.api.peer.PeerTransport;
@@ -53,6 +54,7 @@ public final class SnapshotSender implements AutoCloseable {
     private final MemberExecutors.Pool pool;
     private final MemberExecutors.Timer timer;
     private final Set<Long> receivers = new HashSet<>();
+    private final TransferPauses pauses;
     private int keepingLog;
     private @Nullable RaftLoop loop;
     private @Nullable Pinning pinning;
@@ -72,7 +74,9 @@ public final class SnapshotSender implements AutoCloseable {
             Supplier<StateStore> store,
             StoreFormats formats,
             SnapshotTrees trees,
+            Clock clock,
             MemberExecutors executors) {
+        this.pauses = new TransferPauses(clock);
         this.transport = transport;
         this.images = images;
         this.store = store;
@@ -93,7 +97,10 @@ public final class SnapshotSender implements AutoCloseable {
         return keepingLog > 0;
     }
 
-    /** Sends the current state in place of the snapshot in Raft's SNAP message. Raft's thread. */
+    /**
+     * Sends the current state in place of the snapshot in Raft's SNAP message. If it cannot begin now, Raft asks again
+     * after the next heartbeat. Raft's thread.
+     */
     public void send(Message message) {
         if (!begin(message.to())) {
             loop().snapshotSent(message.to(), false);
@@ -113,6 +120,14 @@ public final class SnapshotSender implements AutoCloseable {
             if (!receivers.remove(receiver)) {
                 return;
             }
+            if (received) {
+                pauses.succeeded(receiver);
+            } else {
+                LOG.atWarn()
+                        .addKeyValue("remote-peer-id", MemberIds.hex(receiver))
+                        .addKeyValue("retry-after", pauses.failed(receiver).toSeconds() + "s")
+                        .log("a member cannot catch up until it has received a snapshot");
+            }
         }
         CatchUpWait catchUp = new CatchUpWait(receiver, timer, loop()::inspect, this::letGo);
         long bytes = received ? store.get().sizeInUse() : 0;
@@ -126,7 +141,7 @@ public final class SnapshotSender implements AutoCloseable {
     }
 
     private synchronized boolean begin(long receiver) {
-        if (receivers.size() >= UNDER_WAY_MAX || !receivers.add(receiver)) {
+        if (receivers.size() >= UNDER_WAY_MAX || !pauses.allow(receiver) || !receivers.add(receiver)) {
             return false;
         }
         keepingLog++;

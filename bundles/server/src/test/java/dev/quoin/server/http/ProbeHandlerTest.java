@@ -167,6 +167,15 @@ class ProbeHandlerTest {
     }
 
     @Test
+    void aMemberThatIsBehindSaysWhyItsSnapshotFailed() {
+        member.refusal = new MemberException(EtcdError.TIMEOUT);
+        member.snapshot = "No space left on device";
+        assertThat(ask("/readyz"))
+                .startsWith("503 ")
+                .endsWith("[!]linearizable_read warning: No space left on device\n");
+    }
+
+    @Test
     void readsNothingWhereNoReadIsAskedFor() {
         ask("/livez");
         ask("/readyz/log_disk");
@@ -272,6 +281,12 @@ class ProbeHandlerTest {
         private @Nullable MemberException refusal;
         private int reads;
         private String tasks = "";
+        private String snapshot = "";
+
+        @Override
+        public String snapshotProblem() {
+            return snapshot;
+        }
 
         @Override
         public @Nullable String alarm(Collection<String> excluded) {
