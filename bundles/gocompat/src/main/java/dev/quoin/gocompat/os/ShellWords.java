@@ -1,6 +1,5 @@
-package dev.quoin.gocompat.text;
+package dev.quoin.gocompat.os;
 
-import dev.quoin.gocompat.os.Platform;
 import java.util.regex.Pattern;
 
 /** Writes the arguments of a command that a message tells a person to run. */

@@ -1,4 +1,4 @@
-package dev.quoin.gocompat.text;
+package dev.quoin.gocompat.os;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
