@@ -36,6 +36,7 @@ public final class HeapEngine implements BackendFactory {
     private final boolean durable;
     private final Map<Path, Pairs> states = new ConcurrentHashMap<>();
     volatile Trouble trouble = () -> {};
+    volatile Trouble beforeOpen = () -> {};
     volatile int batchBytesMin = 32 << 10;
     volatile int valueBytesMax = Integer.MAX_VALUE;
     volatile int keyBytesMax = Integer.MAX_VALUE;
@@ -79,6 +80,7 @@ public final class HeapEngine implements BackendFactory {
 
     @Override
     public Backend open(Path directory) throws BackendException {
+        beforeOpen.beforeApply();
         lastOpened = directory;
         Path mark = directory.resolve("heap");
         if (!durable || !Files.exists(mark)) {

@@ -203,7 +203,7 @@ public final class StoreDirectory {
         }
         checkReadable(path);
         try {
-            Backend guarded = factory.open(path);
+            Backend guarded = factory.open(path, disk);
             return SafeCaller.closeOnFailure(guarded, () -> {
                 SyncedBatches synced = synced(directory);
                 MeasuredBackend engine = MeasuredBackend.wrap(

@@ -189,7 +189,7 @@ public final class Examination {
 
     private Backend open(String name) throws IOException {
         disk.createDirectories(directory(name));
-        return factory.open(directory(name));
+        return factory.open(directory(name), disk);
     }
 
     private Path directory(String name) {

@@ -8,16 +8,16 @@ import dev.quoin.api.backend.WriteBatch;
 import java.util.Objects;
 
 /** An engine's open store, which throws only Quoin's exceptions. So do its snapshots and their cursors. */
-record GuardedBackend(EngineCalls calls, Backend engine) implements Backend {
+record GuardedBackend(EngineCalls calls, EngineWrites writes, Backend engine) implements Backend {
 
     @Override
     public void apply(WriteBatch batch, Durability durability) throws BackendException {
-        calls.run(() -> engine.apply(batch, durability));
+        writes.run(() -> engine.apply(batch, durability));
     }
 
     @Override
     public void sync() throws BackendException {
-        calls.run(engine::sync);
+        writes.run(engine::sync);
     }
 
     @Override
@@ -52,6 +52,6 @@ record GuardedBackend(EngineCalls calls, Backend engine) implements Backend {
 
     @Override
     public void close() throws BackendException {
-        calls.run(engine::close);
+        writes.run(engine::close);
     }
 }

@@ -3,6 +3,7 @@ package dev.quoin.backend.engine;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.env.Disk;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,7 +72,13 @@ public final class GuardedFactory implements BackendFactory {
 
     @Override
     public Backend open(Path directory) throws BackendException {
+        return open(directory, null);
+    }
+
+    /** Opens a store whose failures are checked against the free space of {@code disk}, unless that is null. */
+    public Backend open(Path directory, @Nullable Disk disk) throws BackendException {
         EngineCalls calls = new EngineCalls(name);
-        return calls.call(() -> new GuardedBackend(calls, Objects.requireNonNull(plugin.open(directory))));
+        EngineWrites writes = new EngineWrites(calls, durable ? disk : null, directory);
+        return writes.call(() -> new GuardedBackend(calls, writes, Objects.requireNonNull(plugin.open(directory))));
     }
 }
