@@ -61,7 +61,12 @@ public interface Backend extends AutoCloseable {
      */
     void reclaim();
 
-    /** Closes the store, and releases its files and its lock. */
+    /**
+     * Closes the store, and releases its files and its lock. A second call does nothing.
+     *
+     * <p>A member that stops does not wait for its readers, so snapshots may still be open. A later read of such a
+     * snapshot must give the same answer as before, or throw {@link BackendException}.
+     */
     @Override
     void close() throws BackendException;
 }

@@ -43,7 +43,7 @@ public interface BackendFactory {
      * @throws StoreInUseException if the store is already open, in this process or another
      * @throws BackendException if the files are damaged or belong to another engine, or the operating system reports an
      *     error. Such an error must be among the causes as a {@link java.io.IOException}, or the member treats the
-     *     store as damaged; see {@link DamagedStoreException#classify}
+     *     store as damaged; see {@link DamagedStoreException#classify}. The member recognizes a full disk by itself
      */
     Backend open(Path directory) throws BackendException;
 }

@@ -84,7 +84,7 @@ public interface BackendSnapshot extends AutoCloseable {
     /** Returns the number of keys in a bucket. This may take time proportional to that number. */
     long count(Bucket bucket) throws BackendException;
 
-    /** Releases the snapshot. Neither it nor its cursors may be read afterwards. */
+    /** Releases the snapshot. Neither it nor its cursors may be read afterwards. A second call does nothing. */
     @Override
     void close();
 

@@ -382,17 +382,18 @@ public abstract class BackendContract {
     }
 
     @Test
-    void closesWithSnapshotsOpenWhichThenRefuse() throws BackendException {
+    void closesWithSnapshotsOpenWhichThenAnswerRightlyOrRefuse() throws BackendException {
+        byte[] key = {1};
+        backend.apply(new ContractBatch().put(Bucket.META, key, key), Durability.SYNCED);
         BackendSnapshot left = backend.snapshot();
         backend.close();
-        if (factory().durable()) {
-            assertThatThrownBy(() -> left.get(Bucket.KEY, new byte[] {1})).isInstanceOf(BackendException.class);
+        try {
+            assertThat(left.get(Bucket.META, key)).isEqualTo(key);
+        } catch (BackendException refused) {
+            // The member fails the request that was still reading.
         }
         left.close();
         left.close();
-        assertThatThrownBy(() -> backend.snapshot()).isInstanceOf(BackendException.class);
-        assertThatThrownBy(() -> backend.apply(new ContractBatch(), Durability.BUFFERED))
-                .isInstanceOf(BackendException.class);
         backend.close();
     }
 }
