@@ -14,6 +14,7 @@ import java.io.Flushable;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -111,7 +112,11 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
             policyOption = ReferencePolicyOption.GREEDY)
     void bindHandler(HttpHandler handler, ServiceReference<HttpHandler> page) {
         endpoint.addHandler(
-                handler, scopes.of(page), page.getProperty(HttpHandler.PATHS), page.getProperty(HttpHandler.LISTENERS));
+                handler,
+                scopes.of(page),
+                page.getProperty(HttpHandler.PATHS),
+                page.getProperty(HttpHandler.LISTENERS),
+                page.getProperty(Constants.SERVICE_RANKING) instanceof Integer ranking ? ranking : 0);
     }
 
     void unbindHandler(HttpHandler handler, ServiceReference<HttpHandler> page) {

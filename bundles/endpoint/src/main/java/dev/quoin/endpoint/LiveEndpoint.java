@@ -110,8 +110,12 @@ final class LiveEndpoint implements AutoCloseable {
     }
 
     synchronized void addHandler(
-            HttpHandler handler, CallScope scope, @Nullable Object handlerPaths, @Nullable Object listeners) {
-        paths.add(handler, scope, strings(handlerPaths), Set.copyOf(strings(listeners)));
+            HttpHandler handler,
+            CallScope scope,
+            @Nullable Object handlerPaths,
+            @Nullable Object listeners,
+            int ranking) {
+        paths.add(handler, scope, strings(handlerPaths), Set.copyOf(strings(listeners)), ranking);
         if (meters != null) {
             paths.observe(meters);
         }

@@ -86,7 +86,7 @@ final class LiveEndpointTest {
     void handlerIsServedOnItsListeners() throws Exception {
         int port = Ports.free();
         HttpHandler handler = (request, responder) -> responder.respond(200, "text/plain", "x");
-        endpoint.addHandler(handler, new CallScope(), "/one", new String[] {"client"});
+        endpoint.addHandler(handler, new CallScope(), "/one", new String[] {"client"}, 0);
         endpoint.configure(Running.config(Map.of("listen-client-urls", url(port))));
         assertThat(status(port, "/one")).isEqualTo(200);
         endpoint.removeHandler(handler, () -> "");

@@ -13,7 +13,8 @@ public interface HttpHandler {
 
     /**
      * The service property ({@code String[]}) that lists the handler's paths. A path that ends with {@code /} also
-     * matches all paths below it. A request goes to the handler with the longest match.
+     * matches all paths below it. A request goes to the handler with the longest match, and among
+     * handlers of the same path to the one with the highest {@code service.ranking}.
      */
     String PATHS = "quoin.http.paths";
 

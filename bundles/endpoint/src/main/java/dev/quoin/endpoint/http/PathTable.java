@@ -6,6 +6,7 @@ import dev.quoin.calls.AbsentServices;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps HTTP paths to handlers, which come and go during lookups (copy on write). If two handlers have the same path,
- * the one added first serves until it is removed.
+ * the one with the higher ranking serves, and with equal rankings the one added first.
  */
 public final class PathTable {
     /** A handler, and the scope of its requests. */
-    record Entry(HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners) {
+    record Entry(HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners, int ranking) {
         List<String> names() {
             return listeners.stream()
                     .flatMap(listener -> paths.stream().map(path -> listener + path))
@@ -46,8 +47,15 @@ public final class PathTable {
     }
 
     /** Adds a handler for paths (one that ends with {@code /} covers all below it) on some listeners. */
-    public synchronized void add(HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners) {
-        entries.add(new Entry(handler, scope, List.copyOf(paths), Set.copyOf(listeners)));
+    public void add(HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners) {
+        add(handler, scope, paths, listeners, 0);
+    }
+
+    /** The same, with the ranking of the handler's service. */
+    public synchronized void add(
+            HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners, int ranking) {
+        entries.add(new Entry(handler, scope, List.copyOf(paths), Set.copyOf(listeners), ranking));
+        entries.sort(Comparator.comparingInt(Entry::ranking).reversed());
         rebuild();
     }
 

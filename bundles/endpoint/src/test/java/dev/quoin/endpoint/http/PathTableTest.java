@@ -33,6 +33,16 @@ final class PathTableTest {
     }
 
     @Test
+    void higherRankingWinsWhicheverCameFirst() {
+        table.add(one, new CallScope(), List.of("/raft"), Set.of("peer"), 0);
+        table.add(two, new CallScope(), List.of("/raft"), Set.of("peer"), 100);
+        assertThat(table.find("peer", "/raft").handler()).isSameAs(two);
+        table.remove(one, () -> "");
+        table.add(one, new CallScope(), List.of("/raft"), Set.of("peer"), 0);
+        assertThat(table.find("peer", "/raft").handler()).isSameAs(two);
+    }
+
+    @Test
     void laterHandlerAnswersWhenTheEarlierHasGone() {
         table.add(one, new CallScope(), List.of("/a"), Set.of("client"));
         table.add(two, new CallScope(), List.of("/a"), Set.of("client"));
