@@ -5,7 +5,7 @@
 # their own class loaders, and so does SCR, which looks up the bundle of its class loader.
 shared_bundles() {
   # shellcheck disable=SC2046 # Maven coordinates have no spaces
-  cd "$home" && find $(cat lib/all.bundles) -name '*.jar' ! -name 'org.apache.felix.scr-*' 2>/dev/null | LC_ALL=C sort
+  cd "$home" && find $(cat lib/all.bundles) -name '*.jar' ! -path 'system/own/*' ! -name 'org.apache.felix.scr-*' 2>/dev/null | LC_ALL=C sort
 }
 
 # find_class_cache: sets $bundles, and $cache, which may not exist yet. Its name holds a checksum of all that it depends on: the JVM,

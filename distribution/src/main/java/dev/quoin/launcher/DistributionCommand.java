@@ -23,14 +23,15 @@ public final class DistributionCommand {
 
             Writes a tarball of this distribution with only the bundles of the features chosen.
 
-              --features   the features to include, by their names in features/*.xml
+              --features   the features to include, by their names in features/*.xml; -NAME leaves out one bundle, as in -wal
                            (default: QUOIN_FEATURES if it is set, otherwise etc/features.cfg)
               --tools      the tools to include: all (default), none, or a list of etcdctl, etcdutl, etcdhelper, quoin,
                            quoin-distribution, etcd-local-cluster and etcd-operator
               --native-crypto
                            true (the default), or false to leave out the native cryptography library;
                            TLS then uses the JVM's own providers
-              --bundle     a bundle to add, or a directory of bundles; they become the feature "own"
+              --bundle     a bundle to add, or a directory of bundles; they become the feature "own";
+                           a bundle with the symbolic name of a packed one replaces it
               --output     the tarball to write; its top-level directory is NAME
               --from       the directory of the unpacked distribution to copy from (default: this distribution)
             """;

@@ -3,6 +3,7 @@ package dev.quoin.launcher;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.join.Joining;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.launcher.embedded.FurtherBundles;
 import dev.quoin.launcher.embedded.SharedActivators;
 import dev.quoin.launcher.embedded.SharedLibraries;
 import dev.quoin.launcher.flags.Launch;
@@ -116,7 +117,7 @@ public final class InProcessMember implements AutoCloseable {
      * @param temporary a directory for files of the framework's own, which are removed by {@link #close}
      * @param flags as {@code bin/etcd} takes them
      * @param features names of features; none for those of {@code etc/features.cfg}
-     * @param more jars of further bundles, started after all others
+     * @param more jars of further bundles, started after all others; one with the name of a feature's bundle replaces it
      * @throws IllegalArgumentException where the flags or features are refused, in etcd's words
      * @throws IOException where the distribution cannot be read or the directory not be written
      */
@@ -132,8 +133,7 @@ public final class InProcessMember implements AutoCloseable {
                     features.isEmpty() ? FeatureList.chosen(home, "") : features, plan.settings());
             FeatureList known = FeatureList.of(home);
             SharedLibraries shared = SharedLibraries.of(InProcessMember.class.getClassLoader(), home);
-            List<BundleEntry> bundles = shared.without(known.expand(chosen), home);
-            more.forEach(jar -> bundles.add(new BundleEntry(jar.toUri().toString(), Integer.MAX_VALUE)));
+            List<BundleEntry> bundles = FurtherBundles.add(shared.without(known.expand(chosen), home), more, home);
             Map<String, String> facts = new HashMap<>(FrameworkFacts.of(plan.settings(), known, chosen));
             facts.putAll(shared.properties());
             SharedActivators activators = new SharedActivators(shared.activators());

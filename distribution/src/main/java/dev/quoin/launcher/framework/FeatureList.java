@@ -27,8 +27,14 @@ import org.jspecify.annotations.Nullable;
  * A distribution's features, and the bundles of those that {@code QUOIN_FEATURES} or {@code etc/features.cfg} selects.
  */
 public final class FeatureList {
+    /** The beginning of the URL of each bundle that a user has packed into a distribution. */
+    public static final String OWN_URL = "mvn:own/";
+
     private static final String CHOICE_FILE = "etc/features.cfg";
     private static final String PREFIX = "quoin-";
+
+    /** In a list of features, {@code -NAME} leaves out Quoin's bundle of that name. */
+    private static final String WITHOUT = "-";
 
     private final Map<String, Feature> known;
 
@@ -95,11 +101,35 @@ public final class FeatureList {
         Map<String, BundleEntry> bundles = new LinkedHashMap<>();
         Set<String> seen = new LinkedHashSet<>();
         for (String name : names) {
-            expand(name, seen, bundles);
+            if (!name.startsWith(WITHOUT)) {
+                expand(name, seen, bundles);
+            }
+        }
+        for (String name : names) {
+            if (name.startsWith(WITHOUT)) {
+                bundles.keySet().removeAll(urlsOf(name.substring(WITHOUT.length())));
+            }
         }
         List<BundleEntry> sorted = new ArrayList<>(bundles.values());
         sorted.sort(Comparator.comparingInt(BundleEntry::startLevel));
         return sorted;
+    }
+
+    /** The URLs by which the features name one of Quoin's bundles, or the user's jar that has replaced it. */
+    private List<String> urlsOf(String bundle) throws Refusal {
+        List<String> urls = known.values().stream()
+                .flatMap(feature -> feature.bundles().stream())
+                .map(BundleEntry::url)
+                .filter(url -> url.startsWith("mvn:dev.quoin/" + bundle + "/")
+                        || url.startsWith(OWN_URL + "dev.quoin." + bundle + "/"))
+                .toList();
+        if (urls.isEmpty()) {
+            throw new Refusal(
+                    Form.FATAL,
+                    "the distribution has no bundle " + Quoted.text(bundle)
+                            + " to leave out; give the name that quoin bundles shows, as in -wal");
+        }
+        return urls;
     }
 
     private void expand(String name, Set<String> seen, Map<String, BundleEntry> bundles) throws Refusal {
@@ -137,7 +167,9 @@ public final class FeatureList {
     List<String> installed(List<String> names) throws Refusal {
         Set<String> seen = new LinkedHashSet<>();
         for (String name : names) {
-            expand(name, seen, new LinkedHashMap<>());
+            if (!name.startsWith(WITHOUT)) {
+                expand(name, seen, new LinkedHashMap<>());
+            }
         }
         return shortNames(seen);
     }

@@ -6,14 +6,19 @@ import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
+import org.osgi.framework.wiring.BundleRequirement;
+import org.osgi.framework.wiring.BundleRevision;
 
 /** Checks that the installed bundles make up the member that the flags ask for. */
 public final class MemberBundles {
     private static final String PREFIX = "dev.quoin.";
-    private static final String ENGINE_PACKAGE = "dev.quoin.api.backend";
+    private static final String ENGINE = "dev.quoin.api.backend.BackendFactory";
+    private static final Pattern API_SERVICE = Pattern.compile("\\(objectClass=(dev\\.quoin\\.api\\.[\\w.]+)\\)");
 
     /** The part of each message that says where {@code bin/etcd} takes its features from. */
     public static final String WHERE = " to etc/features.cfg or QUOIN_FEATURES";
@@ -68,15 +73,36 @@ public final class MemberBundles {
         return bundles.stream().anyMatch(bundle -> (PREFIX + shortName).equals(bundle.getSymbolicName()));
     }
 
-    /**
-     * A third-party engine need not declare its service, so any foreign bundle that can see the interface qualifies.
-     */
     public static boolean mayBeEngine(Bundle bundle) {
-        if (header(bundle, Constants.PROVIDE_CAPABILITY).contains(ENGINE_PACKAGE + ".BackendFactory")) {
+        return mayProvide(bundle, ENGINE);
+    }
+
+    /**
+     * Returns the services of Quoin's API that the bundle {@code server} cannot do without, and that no bundle provides. That happens if
+     * one of Quoin's bundles is left out.
+     */
+    public static List<String> missingServices(List<Bundle> bundles) {
+        return bundles.stream()
+                .filter(bundle -> (PREFIX + "server").equals(bundle.getSymbolicName()))
+                .flatMap(server -> server.adapt(BundleRevision.class).getDeclaredRequirements("osgi.service").stream())
+                .map(BundleRequirement::getDirectives)
+                .filter(directives ->
+                        !Constants.RESOLUTION_OPTIONAL.equals(directives.get(Constants.RESOLUTION_DIRECTIVE)))
+                .map(directives -> API_SERVICE.matcher(directives.getOrDefault(Constants.FILTER_DIRECTIVE, "")))
+                .filter(Matcher::matches)
+                .map(filter -> filter.group(1))
+                .filter(service -> bundles.stream().noneMatch(bundle -> mayProvide(bundle, service)))
+                .distinct()
+                .toList();
+    }
+
+    /** A third party need not declare its services, so any foreign bundle that can see the interface qualifies. */
+    private static boolean mayProvide(Bundle bundle, String service) {
+        if (header(bundle, Constants.PROVIDE_CAPABILITY).contains(service)) {
             return true;
         }
         return !String.valueOf(bundle.getSymbolicName()).startsWith(PREFIX)
-                && (header(bundle, Constants.IMPORT_PACKAGE).contains(ENGINE_PACKAGE)
+                && (header(bundle, Constants.IMPORT_PACKAGE).contains(service.substring(0, service.lastIndexOf('.')))
                         || Stream.of(Constants.REQUIRE_BUNDLE, Constants.DYNAMICIMPORT_PACKAGE)
                                 .anyMatch(name -> header(bundle, name).contains(PREFIX)));
     }

@@ -30,7 +30,7 @@ final class BundleCheck {
 
     private BundleCheck() {}
 
-    /** Refuses a bundle that cannot be resolved, and a member without a storage engine. */
+    /** Refuses a bundle that cannot be resolved, and a member without a storage engine or a core service. */
     static void check(Collection<Path> jars) throws Refusal {
         try (CacheDirectory cache = CacheDirectory.create(Path.of(System.getProperty("java.io.tmpdir")))) {
             Framework framework = ServerFramework.bare(cache);
@@ -39,6 +39,7 @@ final class BundleCheck {
                 List<Bundle> bundles = install(framework, jars);
                 requireResolved(bundles, framework.adapt(FrameworkWiring.class));
                 requireEngine(bundles);
+                requireServices(bundles);
             } finally {
                 framework.stop();
                 framework.waitForStop(STOP_MILLIS_MAX);
@@ -111,6 +112,16 @@ final class BundleCheck {
             return name + " [" + found.group(2) + "," + found.group(3) + ")";
         }
         return found.group(2) == null ? name : name + " " + found.group(2);
+    }
+
+    private static void requireServices(List<Bundle> bundles) throws Refusal {
+        List<String> missing = MemberBundles.missingServices(bundles);
+        if (!missing.isEmpty()) {
+            throw new Refusal(
+                    Form.RAW,
+                    "no bundle provides " + String.join(", ", missing) + ", which a member needs: add a provider of"
+                            + " your own with --bundle, or do not leave out Quoin's in --features");
+        }
     }
 
     private static void requireEngine(List<Bundle> bundles) throws Refusal {

@@ -5,6 +5,7 @@ import dev.quoin.gocompat.karaf.FeatureFile.Feature;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.launcher.framework.BundleName;
 import dev.quoin.launcher.framework.FeatureList;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,10 +24,11 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a distribution from another one, with only the bundles of the chosen features, plus the user's bundles as the
- * feature {@value #OWN}. Everything outside {@code system/} is copied unchanged, except the tools that were not chosen
+ * feature {@value #OWN} or as {@link Replacements}. Everything outside {@code system/} is copied unchanged, except the tools that were not chosen
  * and, on request, the native cryptography library.
  */
 public final class CustomDistribution {
@@ -90,29 +91,37 @@ public final class CustomDistribution {
         root = root.substring(0, root.length() - SUFFIX.length());
         Map<String, Path> files = new TreeMap<>();
         Map<String, String> texts = new TreeMap<>();
-        List<BundleEntry> own = new ArrayList<>();
         List<String> chosen = new ArrayList<>(features);
         FeatureList known = FeatureList.of(home);
-        int bundles = 0;
+        Replacements replacements = new Replacements();
+        List<OwnBundle> beside = new ArrayList<>(added);
         for (BundleEntry entry : known.expand(features)) {
-            files.put(place(entry), present(FeatureList.jar(home, entry.url())));
-            bundles++;
+            Path jar = present(FeatureList.jar(home, entry.url()));
+            OwnBundle successor = successor(jar);
+            beside.remove(successor);
+            if (successor == null || isSame(jar, successor.jar())) {
+                files.put(place(entry), jar);
+            } else {
+                files.put(place(successor.entry()), successor.jar());
+                replacements.add(entry, place(entry), successor.entry(), place(successor.entry()));
+            }
         }
-        if (!added.isEmpty()) {
+        if (!beside.isEmpty()) {
+            Map<String, Integer> own = new TreeMap<>();
             Feature before = known.feature(OWN);
             if (before != null && chosen.contains(OWN)) {
-                own.addAll(before.bundles());
+                before.bundles().forEach(entry -> own.put(replacements.urlFor(entry), entry.startLevel()));
             }
-            for (OwnBundle bundle : added) {
-                own.removeIf(entry -> entry.url().equals(bundle.entry().url()));
-                own.add(bundle.entry());
-                bundles += files.put(place(bundle.entry()), bundle.jar()) == null ? 1 : 0;
+            for (OwnBundle bundle : beside) {
+                own.put(bundle.entry().url(), bundle.entry().startLevel());
+                files.put(place(bundle.entry()), bundle.jar());
             }
             if (!chosen.contains(OWN)) {
                 chosen.add(OWN);
             }
             texts.put(OWN_FILE, feature(own));
         }
+        int bundles = files.size();
         texts.put(
                 CHOICE_FILE,
                 "# The features of this distribution, by their names in features/*.xml.\n" + String.join("\n", chosen)
@@ -120,6 +129,7 @@ public final class CustomDistribution {
         BundleCheck.check(files.values());
         try {
             takeOver(files);
+            replacements.rewrite(files).forEach(texts::putIfAbsent);
             files.keySet().removeIf(tools::leavesOut);
             if (!nativeCrypto) {
                 files.keySet().removeIf(file -> file.startsWith(NATIVE_CRYPTO));
@@ -133,6 +143,24 @@ public final class CustomDistribution {
             throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + FailureText.of(e, tarball));
         }
         return bundles;
+    }
+
+    /** Returns the user's bundle that replaces a jar of the distribution, or null. */
+    private @Nullable OwnBundle successor(Path jar) throws Refusal {
+        BundleName name = BundleName.of(jar);
+        return added.stream()
+                .filter(bundle -> bundle.name().replaces(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Maven passes Quoin's own jars if a bundle depends on them in the scope {@code compile}. */
+    private static boolean isSame(Path jar, Path other) throws Refusal {
+        try {
+            return Files.mismatch(jar, other) < 0;
+        } catch (IOException e) {
+            throw new Refusal(Form.RAW, "cannot read " + other + ": " + FailureText.of(e, other));
+        }
     }
 
     /**
@@ -195,19 +223,17 @@ public final class CustomDistribution {
         tar.closeArchiveEntry();
     }
 
-    private static String feature(List<BundleEntry> bundles) {
+    private static String feature(Map<String, Integer> startLevels) {
         StringBuilder xml = new StringBuilder("""
                 <?xml version="1.0" encoding="UTF-8"?>
                 <features name="own" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
                   <feature name="own">
                 """);
-        bundles.stream()
-                .sorted(Comparator.comparing(BundleEntry::url))
-                .forEach(bundle -> xml.append("    <bundle start-level=\"")
-                        .append(bundle.startLevel())
-                        .append("\">")
-                        .append(bundle.url())
-                        .append("</bundle>\n"));
+        startLevels.forEach((url, level) -> xml.append("    <bundle start-level=\"")
+                .append(level)
+                .append("\">")
+                .append(url)
+                .append("</bundle>\n"));
         return xml.append("  </feature>\n</features>\n").toString();
     }
 

@@ -4,22 +4,20 @@ import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.launcher.framework.BundleName;
+import dev.quoin.launcher.framework.FeatureList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
-import org.osgi.framework.Constants;
 
 /**
  * A user's bundle that is added to a distribution. It is stored below {@code system/} by its symbolic name and version,
  * whatever its file was called.
  */
-public record OwnBundle(Path jar, BundleEntry entry) {
-    private static final String GROUP = "own";
+public record OwnBundle(Path jar, BundleEntry entry, BundleName name) {
     private static final String SUFFIX = ".jar";
     /** The start level of the client APIs. The member binds engines and services that start after it. */
     private static final int START_LEVEL = 30;
@@ -47,19 +45,8 @@ public record OwnBundle(Path jar, BundleEntry entry) {
     }
 
     private static OwnBundle read(Path jar) throws Refusal {
-        try (JarFile file = new JarFile(jar.toFile())) {
-            Manifest manifest = file.getManifest();
-            String name =
-                    manifest == null ? null : manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME);
-            if (name == null) {
-                throw new Refusal(Form.RAW, jar + " is not a bundle: its manifest has no Bundle-SymbolicName");
-            }
-            String version = manifest.getMainAttributes().getValue(Constants.BUNDLE_VERSION);
-            String url = "mvn:" + GROUP + "/" + name.split(";", 2)[0].strip() + "/"
-                    + (version == null ? "0.0.0" : version.strip());
-            return new OwnBundle(jar, new BundleEntry(url, START_LEVEL));
-        } catch (IOException e) {
-            throw new Refusal(Form.RAW, "cannot read " + jar + ": " + FailureText.of(e, jar));
-        }
+        BundleName name = BundleName.of(jar);
+        String url = FeatureList.OWN_URL + name.symbolicName() + "/" + name.version();
+        return new OwnBundle(jar, new BundleEntry(url, START_LEVEL), name);
     }
 }

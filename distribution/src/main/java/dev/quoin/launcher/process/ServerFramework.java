@@ -24,10 +24,12 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -226,8 +228,12 @@ public final class ServerFramework {
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
             restoreFallback();
             Updates updates = new Updates(updatesDirectory, warnings);
+            List<Bundle> own = new ArrayList<>();
             for (BundleEntry entry : bundles) {
-                install(context, entry, updates);
+                install(context, entry, updates)
+                        .filter(bundle -> entry.url().startsWith(FeatureList.OWN_URL)
+                                || entry.url().startsWith("file:"))
+                        .ifPresent(own::add);
             }
             added.install(context, updates).forEach(bundle -> order.add(bundle, AddedBundles.START_LEVEL));
             updates.warnOfUnused();
@@ -238,7 +244,8 @@ public final class ServerFramework {
             // started.
             FrameworkWiring wiring = framework.adapt(FrameworkWiring.class);
             wiring.resolveBundles(installed);
-            classPath.begin(installed, ClassPathBundles.usersOf(updates.installed(), installed, wiring));
+            own.addAll(updates.installed());
+            classPath.begin(installed, ClassPathBundles.usersOf(own, installed, wiring));
             int ours = 0;
             while (ours < installed.size() && order.level(installed.get(ours)) < FIRST_LEVEL_OF_OURS) {
                 start(installed.get(ours++));
@@ -327,12 +334,15 @@ public final class ServerFramework {
                 Consumer.class.getName(), taker, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, role)));
     }
 
-    private void install(BundleContext context, BundleEntry entry, Updates updates) throws Refusal {
+    private Optional<Bundle> install(BundleContext context, BundleEntry entry, Updates updates) throws Refusal {
         Path jar =
                 entry.url().startsWith("file:") ? Path.of(URI.create(entry.url())) : FeatureList.jar(home, entry.url());
-        if (!added.isUninstalled(jar)) {
-            order.add(updates.install(context, jar, classPath.locationOf(jar)), entry.startLevel());
+        if (added.isUninstalled(jar)) {
+            return Optional.empty();
         }
+        Bundle bundle = updates.install(context, jar, classPath.locationOf(jar));
+        order.add(bundle, entry.startLevel());
+        return Optional.of(bundle);
     }
 
     /** A plugin's start runs on this thread, so one that never returns would block the member in silence. */

@@ -149,6 +149,88 @@ class CustomDistributionTest {
     }
 
     @Test
+    void aBundleWithTheNameOfAPackedOneTakesItsPlace() throws IOException {
+        file("lib/all.bundles", "system/g/a\nsystem/g/b\n");
+        assertThat(run("--bundle=" + bundle("b", "3"), "--output=" + archive())).isZero();
+
+        Map<String, String> files = read(archive());
+        assertThat(files)
+                .containsKey("mine/system/own/b/3/b-3.jar")
+                .doesNotContainKeys("mine/system/g/b/2/b-2.jar", "mine/features/own.xml")
+                .containsEntry("mine/lib/all.bundles", "system/g/a\nsystem/own/b\n");
+        assertThat(files.get("mine/features/feature.xml")).contains("<bundle start-level=\"20\">mvn:own/b/3</bundle>");
+        assertThat(text(out)).contains("2 bundles");
+    }
+
+    @Test
+    void aNewVersionReplacesTheOwnBundleOfACustomDistribution() throws IOException {
+        assertThat(run("--bundle=" + bundle("mine", "1"), "--output=" + archive()))
+                .isZero();
+        Program.output("tar", "-xzf", archive(), "-C", directory);
+        Path another = jar(directory.resolve("another.jar"), "another", "1");
+
+        assertThat(run(
+                        "--from=" + directory.resolve("mine"),
+                        "--bundle=" + bundle("mine", "2"),
+                        "--bundle=" + another,
+                        "--output=" + archive()))
+                .isZero();
+        Map<String, String> files = read(archive());
+        assertThat(files.keySet())
+                .filteredOn(name -> name.contains("/own/"))
+                .containsExactly("mine/system/own/another/1/another-1.jar", "mine/system/own/mine/2/mine-2.jar");
+        assertThat(files.get("mine/features/own.xml"))
+                .contains("mvn:own/mine/2", "mvn:own/another/1")
+                .doesNotContain("mvn:own/mine/1");
+    }
+
+    @Test
+    void anotherVersionOfALibraryIsPackedBesideItAndTheSameJarOnce() throws IOException {
+        Path library = bundle("a", "2", "Export-Package", "a.api;version=2.0");
+        assertThat(run("--bundle=" + library, "--bundle=" + home.resolve("system/g/b/2"), "--output=" + archive()))
+                .isZero();
+        assertThat(read(archive()).keySet())
+                .filteredOn(name -> name.contains("/system/"))
+                .containsExactly(
+                        "mine/system/g/a/1/a-1.jar", "mine/system/g/b/2/b-2.jar", "mine/system/own/a/2/a-2.jar");
+    }
+
+    @Test
+    void leavesOutOneOfQuoinsBundlesIfAnotherCanProvideItsService() throws IOException {
+        String service = "dev.quoin.api.wal.WriteAheadLogs";
+        file("features/server.xml", """
+                <features><feature name="server">
+                  <bundle>mvn:dev.quoin/server/1</bundle><bundle>mvn:dev.quoin/wal/1</bundle>
+                </feature></features>
+                """);
+        jar(
+                home.resolve("system/dev/quoin/server/1/server-1.jar"),
+                "dev.quoin.server",
+                "1",
+                "Export-Package",
+                "dev.quoin.api.wal",
+                "Provide-Capability",
+                "osgi.service;objectClass=dev.quoin.api.backend.BackendFactory",
+                "Require-Capability",
+                "osgi.service;effective:=active;filter:=\"(objectClass=" + service + ")\"");
+        Path wal = home.resolve("system/dev/quoin/wal/1/wal-1.jar");
+        jar(wal, "dev.quoin.wal", "1", "Provide-Capability", "osgi.service;objectClass=" + service);
+        assertThat(run("--features=server", "--output=" + archive())).isZero();
+
+        assertThat(run("--features=server,-wall", "--output=" + archive())).isEqualTo(1);
+        assertThat(text(errors)).contains("no bundle \"wall\" to leave out");
+        assertThat(run("--features=server,-wal", "--output=" + archive())).isEqualTo(1);
+        assertThat(text(errors)).contains("no bundle provides " + service);
+
+        Path own = bundle("com.example.wal", "1", "Import-Package", "dev.quoin.api.wal");
+        assertThat(run("--features=server,-wal", "--bundle=" + own, "--output=" + archive()))
+                .isZero();
+        Map<String, String> files = read(archive());
+        assertThat(files).doesNotContainKey("mine/system/dev/quoin/wal/1/wal-1.jar");
+        assertThat(files.get("mine/etc/features.cfg").lines()).contains("server", "-wal", "own");
+    }
+
+    @Test
     void saysWhereItFoundNoBundles() throws IOException {
         String nowhere = directory.resolve("nowhere").toString();
         assertThat(run("--bundle", nowhere, "--output", archive().toString())).isZero();

@@ -184,7 +184,10 @@ public final class MemberBuilder {
         return this;
     }
 
-    /** Adds jar files of OSGi bundles, which are started after all others. They cannot see the application's classes. */
+    /**
+     * Adds jar files of OSGi bundles, which are started after all others. They cannot see the application's classes. A bundle with
+     * the symbolic name of one of Quoin's replaces it.
+     */
     @CanIgnoreReturnValue
     public MemberBuilder bundles(Path... jars) {
         Stream.of(jars).map(Path::toAbsolutePath).forEach(bundles::add);
