@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.quoin.api.server.Caller;
+import dev.quoin.gocompat.os.ShellWords;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.net.http.HttpRequest;
@@ -44,7 +45,9 @@ final class LeaderTransfer {
         }
         String url = MemberCalls.clientUrl(leader.get());
         String token = request.caller().token();
-        String advice = "; use the console of " + leader.get().getName() + ", or etcdctl move-leader";
+        String advice = "; use the console of " + leader.get().getName() + ", or run: etcdctl --endpoints="
+                + ShellWords.quote(url) + " move-leader "
+                + Long.toHexString(target.get().getID());
         if (request.authenticated() && token.isEmpty()) {
             return Response.error(409, "a client certificate cannot be passed on to the leader" + advice);
         }

@@ -126,7 +126,7 @@ final class BackendMigrations {
             case NOT_INSTALLED -> "quoin backend list shows what is installed.";
             case ACTIVE_ALREADY -> "";
             case BUSY -> "quoin follow shows the running operation; quoin cancel cancels it.";
-            case NO_ROOM -> "Free enough space for a second copy, or compact first (etcdctl compact).";
+            case NO_ROOM -> "Free enough space for a second copy, or compact first (etcdctl compaction REVISION).";
             case NOT_SERVING -> "quoin status shows the cause.";
         };
     }

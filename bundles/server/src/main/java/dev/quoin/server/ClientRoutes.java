@@ -19,6 +19,7 @@ import dev.quoin.server.http.Versions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.LISTENERS + "=metrics",
             HttpHandler.LISTENERS + "=peer"
         })
-public final class ClientRoutes implements HttpHandler, Supplier<CompletableFuture<String>> {
+public final class ClientRoutes implements HttpHandler, Supplier<CompletableFuture<String>>, Callable<List<String>> {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final HealthHandler health;
@@ -133,6 +134,14 @@ public final class ClientRoutes implements HttpHandler, Supplier<CompletableFutu
     @Override
     public CompletableFuture<String> get() {
         return ready.readiness();
+    }
+
+    /** Returns the warnings about the cluster's voters to the same application. */
+    @Override
+    public List<String> call() {
+        return status().map(MemberStatus::running)
+                .map(server -> new MemberHealth(server).voterWarnings())
+                .orElse(List.of());
     }
 
     /** Only {@code /version} waits, and only until the store is open. */

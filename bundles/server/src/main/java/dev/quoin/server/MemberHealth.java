@@ -8,10 +8,13 @@ import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.http.Health;
+import dev.quoin.server.membership.QuorumMargin;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Health} of a running member. */
@@ -66,6 +69,23 @@ record MemberHealth(EtcdServer member) implements Health {
     @Override
     public String membershipWarning() {
         return member.services().automatic().warning();
+    }
+
+    /** Without a leader the checks fail, and say more. */
+    @Override
+    public String quorumWarning() {
+        return hasLeader()
+                ? QuorumMargin.warning(
+                        member.state().membership().members(),
+                        member.services().pipeline().connections()::reachable)
+                : "";
+    }
+
+    /** Returns the warnings about the cluster's voters, for the status and for an application that embeds the member. */
+    List<String> voterWarnings() {
+        return Stream.of(quorumWarning(), membershipWarning())
+                .filter(warning -> !warning.isEmpty())
+                .toList();
     }
 
     @Override

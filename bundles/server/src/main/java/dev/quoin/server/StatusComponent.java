@@ -16,6 +16,7 @@ import dev.quoin.server.status.StatusPages;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -79,7 +80,11 @@ public final class StatusComponent implements HttpHandler, StatusProblems {
 
     @Override
     public List<String> problems() {
-        return monitor.problems();
+        List<String> voters = running()
+                .map(MemberHealth::new)
+                .map(MemberHealth::voterWarnings)
+                .orElse(List.of());
+        return Stream.concat(monitor.problems().stream(), voters.stream()).toList();
     }
 
     /** A starting member refuses at once, so that the command can use another one. */

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface StatusProblems {
     /**
      * Returns a sentence for each request filter or authenticator that another member has and this member lacks,
-     * followed by the problems of each {@link StatusSource}.
+     * followed by the problems of each {@link StatusSource}, and by the warnings about the cluster's voters.
      */
     List<String> problems();
 }

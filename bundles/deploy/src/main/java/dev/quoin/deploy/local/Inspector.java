@@ -106,7 +106,7 @@ public record Inspector(
                 && services.engineBundles.apply(engine).contains(change.name())) {
             throw new DeployException(change.name() + " provides the storage engine " + engine
                     + ", which the member would still use; keep its jar under 'bundles', name another 'engine', or first run"
-                    + " 'quoin backend switch' on the member");
+                    + " 'quoin backend switch ENGINE' on the member");
         }
     }
 

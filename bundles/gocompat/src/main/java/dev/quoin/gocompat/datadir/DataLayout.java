@@ -11,6 +11,9 @@ public final class DataLayout {
     /** Where {@link #MEMBER} is moved when the member joins anew. */
     public static final String SET_ASIDE = MEMBER + ".set-aside";
 
+    /** Where a rebuild keeps the data that it replaces. The index of the fetched database follows, in decimal digits. */
+    public static final String BEFORE_REBUILD = MEMBER + ".before-rebuild-";
+
     /** The file below {@code --data-dir} by which an operator has a member of {@code --members} continue alone. */
     public static final String FORCE_REQUEST = "force-new-cluster";
 

@@ -2,6 +2,7 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.server.Ready;
+import dev.quoin.gocompat.os.ShellWords;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingRequirements;
@@ -110,7 +111,8 @@ public final class BundleInstall {
                 if (InstalledBundles.name(present).equals(jar.name())) {
                     throw new OperationException(
                             jar.name() + " " + present.getVersion() + " is already installed",
-                            "To replace it: quoin bundle update " + InstalledBundles.shortName(present) + " " + file);
+                            "To replace it: quoin bundle update " + InstalledBundles.shortName(present) + " "
+                                    + ShellWords.quote(file.toString()));
                 }
             }
             jars.add(jar);

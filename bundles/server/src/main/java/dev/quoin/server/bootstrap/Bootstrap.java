@@ -15,6 +15,7 @@ import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
+import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
@@ -287,7 +288,8 @@ public final class Bootstrap {
                         "cannot rebuild the backend in " + directory.snap() + ": there is no checkpoint after index "
                                 + reached + ", and the log from there on has a gap or is damaged (" + e.getMessage()
                                 + "); copy the missing checkpoint or the damaged file back from a backup that was made after"
-                                + " the file's last write, restore a snapshot, or, in a cluster, run etcdutl rebuild on this member",
+                                + " the file's last write, or restore a snapshot. In a cluster, you can instead "
+                                + RebuildAdvice.of(directory),
                         e);
             }
             repair.repair(e, store);

@@ -17,6 +17,7 @@ import dev.quoin.api.wal.SalvagedLog;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.gocompat.os.ShellWords;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
@@ -145,10 +146,12 @@ final class LogRepair {
     }
 
     BootException behindBackend(long index, String obstacle) {
+        String root = directory.root().toAbsolutePath().normalize().toString();
         return new BootException("the WAL in " + directory.wal() + " is behind the backend, which is at index " + index
                 + ", as in a copy of a running member, and " + obstacle
                 + ". Copy the newer WAL back, or keep the v3 data"
-                + " with 'etcdutl snapshot restore " + directory.root() + " --skip-hash-check --data-dir NEW'");
+                + " in a new directory with: etcdutl snapshot restore " + ShellWords.quote(root)
+                + " --skip-hash-check --data-dir " + ShellWords.quote(root + ".restored"));
     }
 
     /** Records the lost entries in the state file first, because the shortened log must never be opened without that record. */

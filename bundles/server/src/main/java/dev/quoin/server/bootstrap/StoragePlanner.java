@@ -17,6 +17,7 @@ import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ImageImport;
 import dev.quoin.server.snapshot.ReceivedDatabases;
@@ -145,8 +146,8 @@ public final class StoragePlanner {
             throw new BootException("the backend in " + directory.snap()
                     + " lacks entries that the log no longer holds (up to " + indexOf(newest)
                     + "), and there is no checkpoint to rebuild it from: " + reason + ". It is unchanged; restore the"
-                    + " backend directory or a snapshot, or, in a cluster, run etcdutl rebuild on this member, or"
-                    + " remove it and add it again with an empty --data-dir");
+                    + " backend directory or a snapshot. In a cluster, you can instead "
+                    + RebuildAdvice.of(directory));
         }
         return own;
     }

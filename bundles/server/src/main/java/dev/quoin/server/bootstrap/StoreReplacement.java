@@ -19,6 +19,7 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.VersionState;
@@ -45,9 +46,6 @@ final class StoreReplacement {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreReplacement.class);
     private static final long EVERY_INDEX = -1;
-    private static final String HELP =
-            "; in a cluster, run etcdutl rebuild on this member, and otherwise restore a snapshot,"
-                    + " which loses the writes since that snapshot";
 
     private final MemberOptions options;
     private final DataDirectory directory;
@@ -133,6 +131,7 @@ final class StoreReplacement {
             if (reached < plan.index()) {
                 throw new DamagedImageException(behind);
             }
+            new ReplacedData(directory, disk).keep(reached);
             stateFile.update(state -> state.withRebuiltTo(reached));
         } else if (plan.source() == Source.ETCD_DATABASE) {
             if (dependencies.auth() == null) {
@@ -212,7 +211,7 @@ final class StoreReplacement {
                 }
             });
         } catch (DamagedStoreException | CorruptRecordException e) {
-            throw new BootException(files.directory() + " is damaged: " + e.getMessage() + HELP, e);
+            throw new BootException(files.directory() + " is damaged: " + e.getMessage() + help(), e);
         }
     }
 
@@ -226,9 +225,9 @@ final class StoreReplacement {
                             "; copy the file back from a backup, or, in a cluster, remove this member and add it"
                                     + " again with an empty --data-dir";
                         case CHECKPOINT ->
-                            HELP + ". If no v2 keys were migrated to v3, the log holds all data: move the file away"
-                                    + " and start again";
-                        default -> HELP;
+                            ". If no v2 keys were migrated to v3, the log holds all data: move the file away"
+                                    + " and start again. If some were, the file is needed" + help();
+                        default -> help();
                     };
             throw new BootException(damage.getMessage() + help, damage);
         }
@@ -274,6 +273,11 @@ final class StoreReplacement {
             rename(plan.file(), directory.checkpoint(start));
             LOG.info("the backend was rebuilt from another member's database; this member is no longer fenced");
         }
+    }
+
+    private String help() {
+        return ". A cluster's only member needs a restored snapshot, which loses the writes since then. Otherwise "
+                + RebuildAdvice.of(directory);
     }
 
     private void rename(Path from, Path to) throws IOException {

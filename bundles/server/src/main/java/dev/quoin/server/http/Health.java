@@ -23,6 +23,9 @@ public interface Health {
     /** Names the voters that {@code --members} does not list, and the listed members with other data; else the empty string. */
     String membershipWarning();
 
+    /** Says that the cluster would lose its quorum with one more voter, or is the empty string. */
+    String quorumWarning();
+
     /** Whether the member knows that it is apart from its cluster. */
     boolean apart();
 

@@ -95,14 +95,11 @@ public final class ProbeHandler {
             checks.retainAll(List.of(path[2]));
         }
         checks.removeAll(request.query().getOrDefault("exclude", List.of()));
-        // Without "verbose", a half-full member answers as etcd does.
-        String growth = present.map(Health::growthWarning)
-                .filter(text -> !text.isEmpty()
-                        && request.path().equals("/readyz")
-                        && request.query().containsKey("verbose"))
-                .map(text -> "[!]compaction warning: " + text + "\n")
-                .orElse("");
-        String warning = warnings(present, checks, request.path().equals("/readyz")) + growth;
+        boolean wholePage = request.path().equals("/readyz");
+        String warning = warnings(present, checks, wholePage)
+                + present.filter(member -> wholePage && request.query().containsKey("verbose"))
+                        .map(ProbeHandler::verboseWarnings)
+                        .orElse("");
         boolean verbose = request.query().containsKey("verbose") || !warning.isEmpty();
         boolean liveness = path[1].equals("livez");
         run(present, checks, liveness, errors -> {
@@ -129,6 +126,15 @@ public final class ProbeHandler {
         return lines.toString();
     }
 
+    /** Warning lines for states in which etcd answers a plain {@code ok}, as tools may expect without {@code verbose}. */
+    private static String verboseWarnings(Health member) {
+        return line("quorum", member.quorumWarning()) + line("compaction", member.growthWarning());
+    }
+
+    private static String line(String subject, String warning) {
+        return warning.isEmpty() ? "" : "[!]" + subject + " warning: " + warning + "\n";
+    }
+
     private String filterProblems(boolean failing) {
         return filters.get().stream()
                 .filter(filter ->
@@ -138,8 +144,8 @@ public final class ProbeHandler {
     }
 
     private static void warn(StringBuilder lines, List<String> checks, String check, String warning) {
-        if (checks.contains(check) && !warning.isEmpty()) {
-            lines.append("[!]" + check + " warning: " + warning + "\n");
+        if (checks.contains(check)) {
+            lines.append(line(check, warning));
         }
     }
 

@@ -1,12 +1,14 @@
 package dev.quoin.server.integrity;
 
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Conditions.Condition;
 import dev.quoin.server.proposal.Workers;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,13 +20,13 @@ import org.slf4j.LoggerFactory;
 public final class Fencing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
-    private static final String HELP = "; repair it with bin/etcdutl rebuild --data-dir DIR";
 
     private final StateFile stateFile;
     private final Workers workers;
     private final Conditions conditions;
     private final boolean enabled;
     private final Runnable keepAway;
+    private final Supplier<String> repair;
     private final AtomicBoolean noting = new AtomicBoolean();
     private volatile @Nullable String reason;
     private volatile boolean noted;
@@ -36,6 +38,7 @@ public final class Fencing {
      * @param stateFile keeps the fence across restarts
      * @param enabled false lets the member serve whatever is found, or was found by an earlier process
      * @param keepAway stops this member from serving and leading; run periodically while it is fenced
+     * @param repair supplies the {@link RebuildAdvice}
      */
     public Fencing(
             StateFile stateFile,
@@ -43,7 +46,9 @@ public final class Fencing {
             Meters meters,
             Conditions conditions,
             boolean enabled,
-            Runnable keepAway) {
+            Runnable keepAway,
+            Supplier<String> repair) {
+        this.repair = repair;
         this.conditions = conditions;
         this.enabled = enabled;
         this.stateFile = stateFile;
@@ -63,14 +68,18 @@ public final class Fencing {
             if (!enabled) {
                 LOG.atError()
                         .addKeyValue("reason", before)
-                        .log("this member serves corrupt data: fencing is off" + HELP);
+                        .log("this member serves corrupt data: fencing is off" + help());
                 return;
             }
             noted = true;
             reason = before;
-            LOG.atError().addKeyValue("reason", before).log("this member is fenced from an earlier run" + HELP);
+            LOG.atError().addKeyValue("reason", before).log("this member is fenced from an earlier run" + help());
             keepAway.run();
         }
+    }
+
+    private String help() {
+        return "; to repair it, " + repair.get();
     }
 
     public boolean fenced() {
@@ -80,7 +89,7 @@ public final class Fencing {
     /** Why this member is fenced and how to repair it, for the operator; empty if it is not fenced. */
     public String reason() {
         String why = reason;
-        return why == null ? "" : why + HELP;
+        return why == null ? "" : why + help();
     }
 
     /**
@@ -100,7 +109,7 @@ public final class Fencing {
             reason = why;
             LOG.atError()
                     .addKeyValue("reason", why)
-                    .log("this member is fenced: it refuses requests and leaves leadership to the others" + HELP);
+                    .log("this member is fenced: it refuses requests and leaves leadership to the others" + help());
             enforce();
         }
     }

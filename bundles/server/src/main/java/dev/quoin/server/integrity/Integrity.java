@@ -13,6 +13,7 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberInquiry;
@@ -23,6 +24,7 @@ import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.raft.RaftLoop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,7 +96,8 @@ public final class Integrity {
                 dependencies.meters(),
                 paths.conditions(),
                 options.safeguards().fencing(),
-                fence);
+                fence,
+                () -> RebuildAdvice.of(options.directory(), clientUrlsOfOthers(membership, self)));
         PeerHashes slow =
                 new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
         DivergenceCheck divergence =
@@ -115,6 +118,13 @@ public final class Integrity {
                 dependencies.meters(),
                 fencing,
                 options.integrity().scrub());
+    }
+
+    private static List<String> clientUrlsOfOthers(Membership membership, long self) {
+        return membership.voters().stream()
+                .filter(voter -> voter.id() != self)
+                .flatMap(voter -> voter.clientUrls().stream())
+                .toList();
     }
 
     /** Schedules the checks that are enabled. */

@@ -10,6 +10,7 @@ public final class InvalidDowngradeException extends IOException {
     InvalidDowngradeException(Version own, Version cluster) {
         super("invalid downgrade; server version is lower than determined cluster version (current-server-version: "
                 + own + ", determined-cluster-version: " + cluster.series() + "); start with --compatibility-level="
-                + cluster.series() + ", and run `etcdctl downgrade enable` before lowering the level");
+                + cluster.series() + ", and run `etcdctl downgrade enable " + cluster.major() + "."
+                + (cluster.minor() - 1) + "` before lowering the level");
     }
 }

@@ -59,6 +59,15 @@ class ProbeHandlerTest {
     }
 
     @Test
+    void aBareQuorumShowsOnlyInTheVerboseAnswerAndFailsNothing() {
+        member.quorum = "2 of 3";
+        assertThat(ask("/readyz")).isEqualTo("200 ok\n");
+        assertThat(ask("/livez?verbose")).startsWith("200 ").doesNotContain("quorum");
+        assertThat(page.readiness()).isCompletedWithValue("");
+        assertThat(ask("/readyz?verbose")).startsWith("200 ").endsWith("[!]quorum warning: 2 of 3\nok\n");
+    }
+
+    @Test
     void namesABadSettingWithoutFailing() {
         settings = List.of("dev.quoin.member: nmae: unknown key");
         assertThat(ask("/readyz"))
@@ -270,6 +279,7 @@ class ProbeHandlerTest {
     private static final class FakeHealth implements Health {
         Optional<String> membership = Optional.empty();
         String growth = "";
+        String quorum = "";
         private boolean level35;
         private boolean corrupt;
         private boolean stalled;
@@ -317,6 +327,11 @@ class ProbeHandlerTest {
         @Override
         public String membershipWarning() {
             return "";
+        }
+
+        @Override
+        public String quorumWarning() {
+            return quorum;
         }
 
         @Override

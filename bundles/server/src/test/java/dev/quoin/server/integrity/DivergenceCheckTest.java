@@ -7,6 +7,7 @@ import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
@@ -149,7 +150,13 @@ class DivergenceCheckTest {
 
     private Fencing fencing() {
         return new Fencing(
-                new StateFile(DIRECTORY, disk), workers, meters, members.conditions(peers), true, () -> fences++);
+                new StateFile(DIRECTORY, disk),
+                workers,
+                meters,
+                members.conditions(peers),
+                true,
+                () -> fences++,
+                () -> RebuildAdvice.of(DIRECTORY));
     }
 
     private DivergenceCheck judgement() {

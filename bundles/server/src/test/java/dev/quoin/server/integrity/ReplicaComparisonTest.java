@@ -49,7 +49,7 @@ class ReplicaComparisonTest {
         others = new AppliedHashes(() -> other.keyValues);
         Workers workers = new Workers(new ManualExecutors(clock));
         StateFile note = new StateFile(DataDirectory.of(Path.of("/m"), ""), new CrashableDisk());
-        Fencing fencing = new Fencing(note, workers, meters, members.conditions(peers), true, () -> {});
+        Fencing fencing = new Fencing(note, workers, meters, members.conditions(peers), true, () -> {}, () -> "");
         PeerHashes histories = new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, SECOND));
         DivergenceCheck judgement = new DivergenceCheck(() -> own.keyValues, histories, workers, clock, fencing);
         comparison = new ReplicaComparison(

@@ -62,7 +62,7 @@ class ScrubTest {
         peers.answers("http://p:2", 200, "");
         peers.answers("http://p:3", 200, "");
         Conditions conditions = new FakeMembers().voters(1, 2, 3).conditions(peers);
-        fencing = new Fencing(new StateFile(directory, disk), workers, meters, conditions, true, () -> {});
+        fencing = new Fencing(new StateFile(directory, disk), workers, meters, conditions, true, () -> {}, () -> "");
         scrub = new Scrub(
                 new Scrub.Stored(this::store, () -> state.keyValues),
                 scripted.loop,

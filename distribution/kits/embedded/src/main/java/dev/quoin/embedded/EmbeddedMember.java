@@ -82,6 +82,16 @@ public final class EmbeddedMember implements AutoCloseable {
         return lifecycle.checkReadiness();
     }
 
+    /**
+     * Returns what is wrong with the cluster's voters although the member may be ready: that the cluster cannot lose another one, or that
+     * they differ from {@link MemberBuilder#members}. The list is empty while the member does not run. This method does not block.
+     *
+     * @since 1.5
+     */
+    public List<String> warnings() {
+        return lifecycle.warnings();
+    }
+
     /** Returns the client URLs that the member advertises, for any etcd client. */
     public List<URI> clientUrls() {
         return urls.advertised().stream().map(URI::create).toList();

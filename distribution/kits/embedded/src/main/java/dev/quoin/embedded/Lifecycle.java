@@ -86,6 +86,20 @@ final class Lifecycle {
         }
     }
 
+    List<String> warnings() {
+        Launched member = running;
+        try {
+            if (member != null
+                    && member.service(Callable.class.getName(), "(quoin.role=readiness)")
+                            instanceof Callable<?> source) {
+                return ((List<?>) source.call()).stream().map(String::valueOf).toList();
+            }
+        } catch (Exception e) {
+            LOG.debug("the member has stopped while it was asked for its warnings", e);
+        }
+        return List.of();
+    }
+
     /** Sets whether the member's removal is asked for, and therefore no failure. */
     void leaving(boolean now) {
         leaving = now;

@@ -2,6 +2,7 @@ package dev.quoin.spring;
 
 import dev.quoin.client.Client;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,16 +21,20 @@ final class ClusterHealth {
     private static final String ENABLED =
             "${management.health.quoin.enabled:${management.health.defaults.enabled:true}}";
 
+    private static final String ERROR = "error";
+
     private ClusterHealth() {}
 
-    private static Map<String, String> problems(Client client, ObjectProvider<LocalMembers> members) {
+    private static Map<String, Object> details(Client client, ObjectProvider<LocalMembers> members) {
         List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
         members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
         checks.add(Checks.read(client));
         checks.add(Checks.alarms(client, "CORRUPT", "NOSPACE"));
-        return Checks.firstProblem(checks)
-                .map(problem -> Map.of("error", problem))
-                .orElse(Map.of());
+        Map<String, Object> details = new LinkedHashMap<>();
+        Checks.firstProblem(checks).ifPresent(problem -> details.put(ERROR, problem));
+        members.ifAvailable(local -> details.put("warnings", local.warnings()));
+        details.remove("warnings", List.of());
+        return details;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -40,9 +45,9 @@ final class ClusterHealth {
         @Bean
         HealthIndicator quoinHealthIndicator(Client client, ObjectProvider<LocalMembers> members) {
             return () -> {
-                Map<String, String> problems = problems(client, members);
-                return Health.status(problems.isEmpty() ? "UP" : "DOWN")
-                        .withDetails(problems)
+                Map<String, Object> details = details(client, members);
+                return Health.status(details.containsKey(ERROR) ? "DOWN" : "UP")
+                        .withDetails(details)
                         .build();
             };
         }
@@ -57,9 +62,10 @@ final class ClusterHealth {
         org.springframework.boot.health.contributor.HealthIndicator quoinHealthIndicator(
                 Client client, ObjectProvider<LocalMembers> members) {
             return () -> {
-                Map<String, String> problems = problems(client, members);
-                return org.springframework.boot.health.contributor.Health.status(problems.isEmpty() ? "UP" : "DOWN")
-                        .withDetails(problems)
+                Map<String, Object> details = details(client, members);
+                return org.springframework.boot.health.contributor.Health.status(
+                                details.containsKey(ERROR) ? "DOWN" : "UP")
+                        .withDetails(details)
                         .build();
             };
         }

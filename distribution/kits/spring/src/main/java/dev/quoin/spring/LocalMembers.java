@@ -27,6 +27,10 @@ final class LocalMembers {
                 .toList();
     }
 
+    List<String> warnings() {
+        return members.stream().flatMap(member -> member.warnings().stream()).toList();
+    }
+
     List<String> clientUrls() {
         return members.stream()
                 .flatMap(member -> member.clientUrls().stream())

@@ -196,7 +196,7 @@ class ProbesTest {
             assertStates(copy, CORRECT, ACCEPTING_TRAFFIC);
         }
         alarm(member, AlarmAction.DEACTIVATE, AlarmType.NOSPACE);
-        both.forEach(copy -> assertThat(health(copy).getStatus()).isEqualTo(Status.UP));
+        both.forEach(copy -> assertThat(health(copy)).isEqualTo(Health.up().build()));
 
         member.getBean(EmbeddedMember.class).close();
         await(member, REFUSING_TRAFFIC);
@@ -229,6 +229,8 @@ class ProbesTest {
         Stream.of(first, second, client).forEach(copy -> await(copy, ACCEPTING_TRAFFIC));
         client.getBean(Client.class).put("key", "value").join();
         assertThat(directory.resolve("app-2")).doesNotExist();
+        assertThat(health(first).getStatus()).isEqualTo(Status.UP);
+        assertThat(health(first).getDetails().get("warnings")).asString().contains("cannot lose another voter");
 
         second.close();
         for (ApplicationContext copy : List.of(first, client)) {

@@ -66,7 +66,7 @@ class RebuildTest {
 
     private void among(List<Kind> kinds, Steps steps) throws IOException {
         // A small count, so that logs have been cut when the database is replaced.
-        try (Cluster cluster = Cluster.start(directory, kinds, "--snapshot-count=40")) {
+        try (Cluster cluster = Cluster.start(directory.resolve("it's data"), kinds, "--snapshot-count=40")) {
             try {
                 putMany(cluster.members().get(0));
                 steps.take(cluster, cluster.members().get(2));
@@ -82,11 +82,11 @@ class RebuildTest {
         wrong.launch();
         Await.until("still fenced after a restart", () -> pages.ready(wrong).contains("fenced: "));
         assertThat(put(wrong, "x", "y")).contains("etcdserver: corrupt cluster");
-        Output done = Etcdutl.run("rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints());
-        assertThat(done.status()).as(done.text()).isZero();
-        assertThat(done.text()).contains("is fenced and is running", "fetched ", "is serving again; hash ");
+        assertThat(PrintedCommand.run(pages.ready(wrong), "etcdutl rebuild "))
+                .contains("is fenced and is running", "fetched ", "member.before-rebuild-", "is serving again; hash ");
         assertCheckpointsHaveChecksums(wrong);
         isWhole(cluster, wrong);
+        assertThat(KeptData.get(wrong, KEY)).isNotEmpty().isNotEqualTo("v7");
     }
 
     private static void assertCheckpointsHaveChecksums(Server member) throws IOException {
@@ -141,6 +141,10 @@ class RebuildTest {
 
     private void becomesFenced(Cluster cluster, Server wrong) throws IOException {
         wrong.stop();
+        Server other = cluster.member(0);
+        other.await("the warning", () -> pages.ready(other).contains("[!]quorum warning: "));
+        assertThat(pages.isReady(other)).isTrue();
+        assertThat(other.quoin("status")).contains("cannot lose another voter", wrong.peerUrl());
         WrongRecord.of(KEY, wrong.data());
         wrong.launch();
         Await.until(
@@ -156,6 +160,7 @@ class RebuildTest {
         Await.until("ready", () -> pages.isReady(member));
         Cluster.put(member, "after", member.name());
         cluster.hash();
+        member.await("the end of the warning", () -> !pages.ready(member).contains("quorum"));
         assertThat(member.data().resolve("member/snap/fenced")).doesNotExist();
         assertThat(Await.answer(KEY, () -> get(member))).isEqualTo("v7");
     }

@@ -133,7 +133,7 @@ final class RecoveryProceduresTest {
                 () -> victim.hasExited() || victim.log().contains("ready to serve"));
         if (engine.equals("memory") && victim.hasExited()) {
             // The record lies between its checkpoint and its newest snapshot.
-            assertThat(victim.log()).contains("run etcdutl rebuild");
+            assertThat(victim.log()).contains("etcdutl rebuild --data-dir=" + victim.data());
             rebuild();
             victim.launch();
         }

@@ -12,7 +12,8 @@ final class FilterProblems {
                 + (condition == Condition.HUNG
                         ? " hangs, so its requests are refused"
                         : " has calls that do not return")
-                + " (quoin bundle update " + id.shortBundle() + " restarts it, and quoin bundle stop removes it)";
+                + " (quoin bundle update " + id.shortBundle() + " restarts it, and quoin bundle stop "
+                + id.shortBundle() + " removes it)";
     }
 
     static String updating(PluginId id) {

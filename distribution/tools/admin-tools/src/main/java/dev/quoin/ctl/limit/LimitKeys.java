@@ -40,7 +40,8 @@ record LimitKeys(Client client) {
 
     static final String NOT_RESERVED = "members ignore the keys under " + RequestFilter.SETTINGS_PREFIX
             + ", because users other than root may have"
-            + " written them; delete them, or check them with 'etcdctl get --prefix' and accept them with 'etcdctl role add "
+            + " written them; delete them, or check them with 'etcdctl get --prefix " + RequestFilter.SETTINGS_PREFIX
+            + "' and accept them with 'etcdctl role add "
             + RequestFilter.SETTINGS_ROLE + "'";
 
     private static final int COUNT_MAX = 1_000;

@@ -17,6 +17,7 @@ import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.gocompat.os.ShellWords;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.offline.CurrentCopy;
 import dev.quoin.server.offline.MemberFiles;
@@ -86,7 +87,8 @@ public final class OfflineMember {
 
     private void warnOfOwners(IOException cause) {
         System.err.println("Warning: cannot keep the owner of the files in " + dataDirectory + " ("
-                + FailureText.of(cause) + "); give them to the member's user with chown -R");
+                + FailureText.of(cause) + "); give them to the member's user with: chown -R USER "
+                + ShellWords.quote(dataDirectory.toString()));
     }
 
     public Path dataDirectory() {

@@ -4,6 +4,7 @@ import dev.quoin.api.wal.WalException;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.ctl.rebuild.RunningCluster.Source;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;
@@ -75,13 +76,17 @@ final class Rebuild {
             }
             progress.accept("downloading the database of " + source.member().getName() + " from "
                     + source.access().url());
-            if (download.fetch(source.access(), directory.part()) < needed) {
+            long reached = download.fetch(source.access(), directory.part());
+            if (reached < needed) {
                 progress.accept(
                         source.member().getName() + " is behind this member, whose WAL starts at index " + needed);
                 directory.discard();
                 continue;
             }
             directory.commit();
+            progress.accept("the member keeps its present data in "
+                    + directory.data().resolve(DataLayout.BEFORE_REBUILD + reached)
+                    + "; delete that when you no longer need it");
             if (!directory.running()) {
                 return "The database is in place. Start member " + self.getName() + " to install it and lift the"
                         + " fence.";

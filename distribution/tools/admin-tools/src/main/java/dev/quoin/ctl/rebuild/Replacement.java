@@ -104,7 +104,7 @@ final class Replacement {
                         || Long.toHexString(member.getID()).equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> new CommandException("the cluster has no member " + wanted + "; add it with"
-                        + " etcdctl member add, and start it on an empty --data-dir with"
+                        + " 'etcdctl member add NAME --peer-urls=URL', and start it on an empty --data-dir with"
                         + " --initial-cluster-state=existing"));
     }
 

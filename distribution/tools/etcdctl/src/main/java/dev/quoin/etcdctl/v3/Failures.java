@@ -105,7 +105,7 @@ final class Failures {
             return "authentication is on; give --user";
         }
         if (reason.contains("database space exceeded")) {
-            return "run etcdctl compaction, etcdctl defrag and etcdctl alarm disarm, in this order;"
+            return "run etcdctl compaction REVISION, etcdctl defrag --cluster and etcdctl alarm disarm, in this order;"
                     + " compaction discards the history before its revision";
         }
         if (reason.equals(DEADLINE)) {

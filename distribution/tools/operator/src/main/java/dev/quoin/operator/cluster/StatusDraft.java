@@ -166,7 +166,9 @@ final class StatusDraft {
         if (paused && !(step instanceof Step.Done) && !(step instanceof Step.QuorumLost)) {
             reason("the cluster does not match its spec, but is paused: set spec.paused to false");
         } else if (step instanceof Step.Wait wait) {
-            reason(explain(seen, wait.reason()));
+            // Without the namespace, the command could delete another cluster's pods of the same names.
+            String kubectl = "kubectl -n " + cluster.getMetadata().getNamespace() + " delete ";
+            reason(explain(seen, wait.reason().replace("kubectl delete ", kubectl)));
         } else if (step instanceof Step.Stop stop) {
             reason(stopMessage(seen, stop.reason()));
         } else if (step instanceof Step.Done && !readiness.ready()) {

@@ -45,7 +45,10 @@ final class WaitReasonTest extends ClusterFixture {
         }
         cluster.settle();
         assertThat(cluster.status().reason())
-                .contains("kubectl delete pod --force " + String.join(" ", lost), "restore the cluster from a backup");
+                .contains(
+                        "kubectl -n " + cluster.pod(lost.get(0)).getMetadata().getNamespace() + " delete pod --force "
+                                + String.join(" ", lost),
+                        "restore the cluster from a backup");
     }
 
     @Test
