@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A {@link Cluster} of three members of one subject, measured from outside. */
 final class ClusterProcesses implements AutoCloseable {
@@ -37,24 +38,55 @@ final class ClusterProcesses implements AutoCloseable {
     private final List<ServerProcess> members = new ArrayList<>();
     private final Cluster cluster;
 
-    private ClusterProcesses(Subject subject, String cpus, List<String> tlsFlags) throws IOException {
+    private ClusterProcesses(Subject subject, String cpus, List<String> tlsFlags, boolean linked) throws IOException {
         this.subject = subject;
-        this.cluster = Cluster.of(
-                directory,
-                directory,
-                Collections.nCopies(MEMBERS, subject.kind()),
-                server -> members.add(ServerProcess.member(subject, cpus, server, tlsFlags)));
+        List<Server.Kind> kinds = Collections.nCopies(MEMBERS, subject.kind());
+        Consumer<Server> setUp = server -> members.add(ServerProcess.member(subject, cpus, server, tlsFlags));
+        this.cluster = linked
+                ? Cluster.linked(directory, directory, kinds, setUp)
+                : Cluster.of(directory, directory, kinds, setUp);
     }
 
     static ClusterProcesses start(Subject subject, String cpus, boolean tls) throws IOException {
-        ClusterProcesses cluster = new ClusterProcesses(subject, cpus, Certificates.flags(tls));
-        for (ServerProcess member : cluster.members) {
+        ClusterProcesses cluster = new ClusterProcesses(subject, cpus, Certificates.flags(tls), false);
+        cluster.start();
+        return cluster;
+    }
+
+    /** A cluster that does not run yet. Its members reach each other through the driver, which can slow a link down. */
+    static ClusterProcesses linked(Subject subject, String cpus) throws IOException {
+        ClusterProcesses linked = new ClusterProcesses(subject, cpus, List.of(), true);
+        linked.cluster.links().forwardRefusals();
+        return linked;
+    }
+
+    void start() throws IOException {
+        for (ServerProcess member : members) {
             member.launch();
         }
-        for (ServerProcess member : cluster.members) {
+        for (ServerProcess member : members) {
             member.awaitReady();
         }
-        return cluster;
+    }
+
+    /** Adds a learner that does not run yet to a {@link #linked} cluster, behind links of this bandwidth. */
+    ServerProcess announceLearner(long bytesPerSecond) throws IOException {
+        Server added = cluster.announceLearner(subject.kind(), leader().server());
+        for (ServerProcess member : members.subList(0, MEMBERS)) {
+            cluster.links().bandwidth(member.server().name(), added.name(), Byte.SIZE * bytesPerSecond);
+        }
+        return members.get(MEMBERS);
+    }
+
+    void startAnnounced(ServerProcess added) throws IOException {
+        cluster.startAnnounced(added.server());
+    }
+
+    void remove(ServerProcess added) throws IOException {
+        cluster.remove(added.server(), leader().server());
+        cluster.forget(added.server());
+        members.remove(added);
+        added.close();
     }
 
     List<ServerProcess> members() {

@@ -31,7 +31,7 @@ final class ClusterRows {
             pair.inTurn(options.leaderKills, List.of(LEADER_LOSS), subject ->
                     new double[] {killLeader(pair.choose(subject, a, b))});
             if (!chosen.isEmpty()) {
-                warmUp(a, options.unscaled(WARM_UP / 20, 40));
+                warmUp(a, options.unscaled(pair.coldBaseline() ? WARM_UP : WARM_UP / 20, 40));
                 warmUp(b, options.unscaled(WARM_UP, 40));
             }
             for (Row row : chosen) {
@@ -83,6 +83,9 @@ final class ClusterRows {
         Comparison comparison = new Comparison(row.name());
         // Not counted: each kind of load takes paths of its own, which a JVM has to learn.
         measure(row, b);
+        if (pair.coldBaseline()) {
+            measure(row, a);
+        }
         for (int round = 0; round < options.rounds; round++) {
             comparison.add(measure(row, a), measure(row, b));
         }

@@ -21,10 +21,11 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            String cpus = Set.of("--production", "--store", "--objects", "--ordinary", "--recipes", "--starts")
-                            .contains(group)
-                    ? Options.BOTH_CPUS
-                    : options.serverCpus;
+            String cpus =
+                    Set.of("--production", "--store", "--objects", "--ordinary", "--recipes", "--starts", "--catch-up")
+                                    .contains(group)
+                            ? Options.BOTH_CPUS
+                            : options.serverCpus;
             Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
                     + options.scale + ", beside etcd " + pair.version());
             switch (group) {
@@ -42,6 +43,7 @@ public final class Main {
                 case "--recipes" -> new RecipeRows(pair).run();
                 case "--starts" -> new StartRows(pair).run();
                 case "--cluster" -> new ClusterRows(pair).run();
+                case "--catch-up" -> new CatchUpRows(pair).run();
                 case "--archive" -> new ArchiveRows(pair).run();
                 case "--proxies" -> new ProxyRows(pair).run();
                 default -> throw new IllegalArgumentException(group);

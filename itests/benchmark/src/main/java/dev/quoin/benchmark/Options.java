@@ -42,6 +42,7 @@ final class Options {
                         "--member",
                         "--archive",
                         "--cluster",
+                        "--catch-up",
                         "--proxies",
                         "--starts",
                         "--large",
@@ -124,6 +125,9 @@ final class Options {
               --growth          the CPU time of five jobs at one size and at ten times that size
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --cluster         three members of each
+              --catch-up        three members with 500 MB and a heap of 256 MiB, once, under steady writes of 256 B, 100 kB and 1 MB:
+                                a checkpoint, a new member behind a slow link, a paused or stopped follower, and a rolling
+                                restart. It needs 16 GB of memory and 40 GB of disk, or a third of that for one size
               --archive         three members with and without a continuous backup, and its export
               --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
               --swaps           updates of the leader's bundles beside restarts of etcd's leader, and switches of its storage engine

@@ -11,16 +11,19 @@ import java.util.List;
  * An etcd, and Quoin at the same compatibility level.
  *
  * @param version that of the etcd
+ * @param coldBaseline whether the etcd is another Quoin, which needs the same warm-up
  */
-record Pair(Options options, String version, Subject etcd, Subject quoin) {
+record Pair(Options options, String version, boolean coldBaseline, Subject etcd, Subject quoin) {
     private static final long WARM_UP = 300_000;
 
     static Pair of(Options options, Path etcd) throws IOException {
-        String version = Program.output(etcd, "--version").split("\\s+", -1)[2];
+        String described = Program.output(etcd, "--version");
+        String version = described.split("\\s+", -1)[2];
         String level = "--compatibility-level=" + version.substring(0, version.lastIndexOf('.'));
         return new Pair(
                 options,
                 version,
+                described.contains("Quoin"),
                 new Subject(Server.Kind.ETCD, List.of(etcd.toString()), List.of()),
                 new Subject(
                         Server.Kind.QUOIN,
@@ -34,13 +37,14 @@ record Pair(Options options, String version, Subject etcd, Subject quoin) {
     /** The pair for the v2 API, which the newest etcd no longer has. */
     Pair withV2() throws IOException {
         Pair old = of(options, Options.DEBIAN_ETCD);
-        return new Pair(options, old.version, old.etcd.with("--enable-v2"), old.quoin.with("--enable-v2"));
+        return new Pair(
+                options, old.version, old.coldBaseline, old.etcd.with("--enable-v2"), old.quoin.with("--enable-v2"));
     }
 
     /** Writes all {@link Requests#KEYS} keys and reads them, so that the JIT compiler has done its work. */
     void warmUp(ServerProcess server) throws IOException, InterruptedException {
         long requests = options.unscaled(WARM_UP, 30) / 3;
-        long reads = server.subject().kind() == Server.Kind.ETCD ? requests / 10 : requests;
+        long reads = server.subject().kind() == Server.Kind.ETCD && !coldBaseline ? requests / 10 : requests;
         Requests source = new Requests(Requests.KEYS);
         try (Connections to = new Connections(server, options.width(100))) {
             new Load(to.channels(), options.width(1000), source.sequentialPuts()).run(requests);
@@ -66,6 +70,9 @@ record Pair(Options options, String version, Subject etcd, Subject quoin) {
         for (Operation operation : wanted(operations)) {
             for (int i = 0; i < options.unscaled(2, 0); i++) {
                 operation.run(ofQuoin);
+                if (coldBaseline) {
+                    operation.run(ofEtcd);
+                }
             }
             Comparison comparison = new Comparison(operation.name());
             for (int round = 0; round < options.rounds; round++) {

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
@@ -25,6 +27,7 @@ final class ServerProcess implements AutoCloseable {
     private static final double TICKS_PER_SECOND = 100;
     private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(5);
     private static final int LINES = 20;
+    private static final String PUBLISHED = "published local member to cluster through raft";
 
     private final Subject subject;
     private final Server server;
@@ -91,7 +94,11 @@ final class ServerProcess implements AutoCloseable {
 
     /** Waits until it says that it serves. Asking a page instead would add to a cold server's work. */
     void awaitReady() throws IOException {
-        awaitLine("published local member to cluster through raft");
+        awaitLine(PUBLISHED);
+    }
+
+    boolean hasPublished() {
+        return server.log().contains(PUBLISHED);
     }
 
     private void awaitLine(String line) throws IOException {
@@ -118,6 +125,17 @@ final class ServerProcess implements AutoCloseable {
     /** Whether it says that it leads. */
     boolean leads() {
         return Http.tryGet(metricsUrl + "/metrics").orElse("").lines().anyMatch("etcd_server_is_leader 1"::equals);
+    }
+
+    /** The sum of the samples whose name and labels match a regular expression. */
+    double metric(String pattern) throws IOException {
+        Pattern sample = Pattern.compile("^(?:" + pattern + ") (?<value>\\S+)$", Pattern.MULTILINE);
+        Matcher found = sample.matcher(Http.get(metricsUrl + "/metrics"));
+        double sum = 0;
+        while (found.find()) {
+            sum += Double.parseDouble(found.group("value"));
+        }
+        return sum;
     }
 
     Subject subject() {

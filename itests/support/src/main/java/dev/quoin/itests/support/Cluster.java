@@ -53,7 +53,13 @@ public final class Cluster implements Closeable {
 
     /** A cluster that does not run yet, with {@link #links} between its members. */
     public static Cluster linked(Path directory, List<Server.Kind> kinds, Consumer<Server> setUp) throws IOException {
-        return new Cluster(directory, LOGS, true, setUp).plan(kinds);
+        return linked(directory, LOGS, kinds, setUp);
+    }
+
+    /** The same, with the logs under another directory than {@code target/cluster}. */
+    public static Cluster linked(Path directory, Path logRoot, List<Server.Kind> kinds, Consumer<Server> setUp)
+            throws IOException {
+        return new Cluster(directory, logRoot, true, setUp).plan(kinds);
     }
 
     /**
