@@ -45,7 +45,7 @@ final class TlsListeners {
         try {
             // Checked even if no URL is secure, as in etcd.
             CipherSuites.check(settings.clientTls().cipherSuites());
-            TlsFiles client = files(settings.clientTls(), settings.clientAutoTls(), clients, settings, "client");
+            TlsFiles client = clientFiles(settings);
             TlsFiles peer = peerFiles(settings);
             checkNames(settings.peerTls());
             requireCertificate(clients, client, "--cert-file, --key-file", "client");
@@ -119,6 +119,11 @@ final class TlsListeners {
             throws TlsFilesException {
         boolean wanted = urls.stream().anyMatch(MemberUrl::secure);
         return wanted ? ReloadingTls.open(files, protocols) : null;
+    }
+
+    /** The client TLS files. With {@code --auto-tls}, creates a self-signed certificate if there is none. */
+    static TlsFiles clientFiles(EndpointSettings settings) throws TlsFilesException {
+        return files(settings.clientTls(), settings.clientAutoTls(), clientUrls(settings), settings, "client");
     }
 
     /** The peer TLS files. With {@code --peer-auto-tls}, creates a self-signed certificate if there is none. */

@@ -12,9 +12,11 @@
  * properties.put(HttpHandler.LISTENERS, new String[] {"client"});
  * bundleContext.registerService(HttpHandler.class, handler, properties);
  * }</pre>
+ *
+ * <p>A bundle that listens on a port of its own gets the member's TLS from {@link dev.quoin.api.endpoint.ServerTls}.
  */
 @Export
-@Version("1.0.3")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.endpoint;
 

@@ -11,17 +11,19 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Verifies the other side's certificate during a handshake, and again when a session is resumed: some JDKs accept the
- * session tickets of every listener of the process, and those from before a CA was removed.
- */
-final class CertificateTrust extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {
+/** Verifies the other side's certificate during a full handshake. */
+class CertificateTrust extends X509ExtendedTrustManager {
     private final List<X509Certificate> roots;
     private final TlsFiles files;
 
     CertificateTrust(List<X509Certificate> roots, TlsFiles files) {
         this.roots = roots;
         this.files = files;
+    }
+
+    /** Returns a copy that is not {@link Resumable}. */
+    CertificateTrust forSockets() {
+        return new CertificateTrust(roots, files);
     }
 
     @Override
@@ -38,11 +40,6 @@ final class CertificateTrust extends X509ExtendedTrustManager implements Resumab
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
         checkClientTrusted(chain, type);
-    }
-
-    @Override
-    public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
-        checkClientTrusted(chain, "");
     }
 
     @Override
@@ -66,11 +63,6 @@ final class CertificateTrust extends X509ExtendedTrustManager implements Resumab
     }
 
     @Override
-    public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
-        checkServerTrusted(chain, "", engine);
-    }
-
-    @Override
     public X509Certificate[] getAcceptedIssuers() {
         return roots.toArray(new X509Certificate[0]);
     }
@@ -89,6 +81,26 @@ final class CertificateTrust extends X509ExtendedTrustManager implements Resumab
         boolean hostFits = hosts.isEmpty() || hosts.stream().anyMatch(host -> CertificateNames.covers(leaf, host));
         if (!nameFits || !hostFits) {
             throw new CertificateException("client certificate authentication failed");
+        }
+    }
+
+    /**
+     * Also verifies a resumed session: some JDKs accept the session tickets of every listener of the process, and those from
+     * before a CA was removed. Netty does that in its handler, and refuses sockets with such a trust manager.
+     */
+    static final class Resumable extends CertificateTrust implements ResumableX509ExtendedTrustManager {
+        Resumable(List<X509Certificate> roots, TlsFiles files) {
+            super(roots, files);
+        }
+
+        @Override
+        public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+            checkClientTrusted(chain, "");
+        }
+
+        @Override
+        public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+            checkServerTrusted(chain, "", engine);
         }
     }
 }

@@ -92,7 +92,7 @@ public final class ClientCertificates {
                 : entries.stream().map(X509CRLEntry::getSerialNumber).collect(Collectors.toUnmodifiableSet());
     }
 
-    private static List<X509Certificate> chain(SSLSession session) {
+    static List<X509Certificate> chain(SSLSession session) {
         List<X509Certificate> chain = new ArrayList<>();
         try {
             for (Certificate certificate : session.getPeerCertificates()) {

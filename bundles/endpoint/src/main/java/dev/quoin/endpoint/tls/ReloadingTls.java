@@ -7,17 +7,24 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /** The TLS of a listener. Files that changed are read by the next handshake. Thread-safe. */
 public final class ReloadingTls {
     private final TlsContexts contexts;
     private final ClientCertificates clients;
+    private final boolean verifies;
 
-    private ReloadingTls(TlsContexts contexts, ClientCertificates clients) {
+    private ReloadingTls(TlsContexts contexts, ClientCertificates clients, boolean verifies) {
         this.contexts = contexts;
         this.clients = clients;
+        this.verifies = verifies;
     }
 
     /**
@@ -28,20 +35,54 @@ public final class ReloadingTls {
     public static ReloadingTls open(TlsFiles files, List<String> protocols) throws TlsFilesException {
         ApplicationProtocolConfig alpn = new ApplicationProtocolConfig(
                 Protocol.ALPN, SelectorFailureBehavior.NO_ADVERTISE, SelectedListenerFailureBehavior.ACCEPT, protocols);
+        return open(files, alpn, UnaryOperator.identity());
+    }
+
+    /** Reads the files for sockets, and for engines without Netty's handler. The caller must {@link #verify} each session. */
+    public static ReloadingTls openForSockets(TlsFiles files) throws TlsFilesException {
+        return open(files, ApplicationProtocolConfig.DISABLED, CertificateTrust::forSockets);
+    }
+
+    private static ReloadingTls open(
+            TlsFiles files, ApplicationProtocolConfig alpn, UnaryOperator<CertificateTrust> adapter)
+            throws TlsFilesException {
         boolean verifies = files.demandsClientCertificate();
         TlsContexts contexts = new TlsContexts(
                 files,
                 verifies,
                 (identity, trust) -> SslContextBuilder.forServer(Objects.requireNonNull(identity))
-                        .trustManager(trust)
+                        .trustManager(adapter.apply(trust))
                         .clientAuth(verifies ? ClientAuth.REQUIRE : ClientAuth.NONE)
                         .applicationProtocolConfig(alpn));
-        return new ReloadingTls(contexts, new ClientCertificates(files));
+        return new ReloadingTls(contexts, new ClientCertificates(files), verifies);
     }
 
     /** The context for the next connection. */
     public SslContext context() {
         return contexts.current();
+    }
+
+    /**
+     * Verifies the client of a completed handshake, which may have resumed a session and so verified nothing. It
+     * does not compare the certificate with the client's address.
+     *
+     * @return the certificate's common name, or the empty string if this listener asks for no certificate
+     */
+    public String verify(SSLSession session) throws SSLException {
+        if (!verifies) {
+            return "";
+        }
+        try {
+            contexts.trust()
+                    .checkClientTrusted(ClientCertificates.chain(session).toArray(new X509Certificate[0]), "");
+        } catch (CertificateException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+        String refusal = clients.refusal(session);
+        if (refusal != null) {
+            throw new SSLException(refusal);
+        }
+        return ClientCertificates.commonName(session);
     }
 
     /** The checks that follow a handshake. */

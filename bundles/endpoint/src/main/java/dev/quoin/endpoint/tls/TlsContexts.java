@@ -71,9 +71,14 @@ final class TlsContexts {
         return known.context;
     }
 
+    /** Verifies certificates with the current CAs. */
+    CertificateTrust trust() {
+        return new CertificateTrust(roots.current(), files);
+    }
+
     private Built build(@Nullable Identity own, List<X509Certificate> trusted) throws TlsFilesException {
         try {
-            SslContextBuilder builder = side.apply(own, new CertificateTrust(trusted, files))
+            SslContextBuilder builder = side.apply(own, new CertificateTrust.Resumable(trusted, files))
                     .sslProvider(SslProvider.JDK)
                     .protocols(files.versions());
             if (files.cipherSuites().isEmpty()) {

@@ -102,7 +102,7 @@ public record TestCertificate(X500Name name, KeyPair keys, List<X509Certificate>
     }
 
     /** A list in which this authority revokes one certificate. */
-    String revocationPem(BigInteger serial) throws GeneralSecurityException, IOException {
+    public String revocationPem(BigInteger serial) throws GeneralSecurityException, IOException {
         Instant now = Instant.now();
         X509v2CRLBuilder list = new X509v2CRLBuilder(name, Date.from(now.minus(VALID)))
                 .setNextUpdate(Date.from(now.plus(VALID)))
