@@ -13,7 +13,7 @@
  */
 @Export
 @NullMarked
-@Version("1.2.0")
+@Version("1.3.0")
 package dev.quoin.client;
 
 import org.jspecify.annotations.NullMarked;

@@ -82,6 +82,11 @@ public final class Tokens {
                         || message.contains("user name is empty"));
     }
 
+    /** Whether a login has failed only because authentication is disabled. */
+    public static boolean isDisabled(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("authentication is not enabled");
+    }
+
     /** The token for a call; empty if it needs none. */
     CompletableFuture<String> forCall(MethodDescriptor<?, ?> method, Metadata headers) {
         return !areUsed() || headers.containsKey(HEADER) || headers.containsKey(AUTHORIZATION) || isLogin(method)
@@ -137,7 +142,7 @@ public final class Tokens {
                         .filter(Instant.now().plus(LIFETIME_MIN)::isBefore)
                         .orElse(Instant.MAX);
                 result.complete(response.getToken());
-            } else if (String.valueOf(failure.getMessage()).contains("authentication is not enabled")) {
+            } else if (isDisabled(failure)) {
                 expiry = Instant.MAX;
                 // All calls wait for this login, so it does not wait long for the application.
                 var unused = transport.schedule(() -> result.complete(""), CALLBACK_NANOS_MAX);
