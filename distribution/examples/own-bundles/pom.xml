@@ -10,6 +10,7 @@
     <module>greeter</module>
     <module>jsonfilter</module>
     <module>apikeys</module>
+    <module>redis</module>
     <module>my-etcd</module>
   </modules>
   <properties>

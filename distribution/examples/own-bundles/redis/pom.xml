@@ -1,0 +1,16 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>com.example</groupId>
+    <artifactId>parts</artifactId>
+    <version>1.0.0</version>
+  </parent>
+  <artifactId>redis</artifactId>
+  <dependencies>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
+</project>
