@@ -86,29 +86,45 @@ final class LogDirectory {
             disk.syncDirectory(parent());
             LogContent content = new LogContent(metadata, HardState.EMPTY, List.of());
             LogEnd end = new LogEnd(SnapshotMark.NONE, 0);
-            return new SegmentedLog(context, directory, List.of(new OpenSegment(name, file)), writer, content, end);
+            return new SegmentedLog(
+                    context,
+                    directory,
+                    List.of(new OpenSegment(name, file)),
+                    new SegmentFiles(disk, directory),
+                    writer,
+                    content,
+                    end);
         } catch (IOException | RuntimeException | LinkageError e) {
             file.close();
             throw e;
         }
     }
 
-    /** Goes on with the log that was left open, or opens; where the newest record is torn, cuts it off and opens once more. */
+    /** Opens the log with all its entries on the heap. */
     SegmentedLog open(SnapshotMark from) throws IOException {
+        return open(from, Long.MAX_VALUE);
+    }
+
+    /**
+     * Goes on with the log that was left open, or opens; where the newest record is torn, cuts it off and opens once more.
+     *
+     * @param heapBytesMax see {@link ReplayedEntries}
+     */
+    SegmentedLog open(SnapshotMark from, long heapBytesMax) throws IOException {
         SegmentedLog left = context.retained().take(directory, from);
         if (left != null) {
             return left;
         }
         try {
-            return openWhole(from);
+            return openWhole(from, heapBytesMax);
         } catch (TornRecordException torn) {
             LOG.warn("{}; truncating it and keeping the original file as .broken", torn.getMessage());
             TornTail.cutOff(disk, directory, torn);
-            return openWhole(from);
+            return openWhole(from, heapBytesMax);
         }
     }
 
-    private SegmentedLog openWhole(SnapshotMark from) throws IOException {
+    private SegmentedLog openWhole(SnapshotMark from, long heapBytesMax) throws IOException {
         List<OpenSegment> segments = new ArrayList<>();
         try {
             for (SegmentName name : SegmentName.from(disk, directory, from.index())) {
@@ -117,7 +133,8 @@ final class LogDirectory {
                 lock(file, name);
             }
             LogScan scan = new LogScan(directory);
-            Replay replay = new Replay(directory, from);
+            SegmentFiles files = new SegmentFiles(disk, directory);
+            Replay replay = new Replay(directory, from, new ReplayedEntries(files, heapBytesMax));
             long end = scan.run(segments, replay);
             LogContent content = replay.content();
             DiskFile tail = segments.get(segments.size() - 1).file();
@@ -126,7 +143,7 @@ final class LogDirectory {
             LostWrites.writeAgain(tail, end);
             clearBehind(tail, end);
             SegmentWriter writer = new SegmentWriter(tail, end, end, context.segmentBytes(), scan.crc());
-            return new SegmentedLog(context, directory, segments, writer, content, replay.end());
+            return new SegmentedLog(context, directory, segments, files, writer, content, replay.end());
         } catch (IOException | RuntimeException | LinkageError e) {
             for (OpenSegment segment : segments) {
                 segment.file().close();

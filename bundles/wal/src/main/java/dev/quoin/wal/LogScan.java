@@ -12,6 +12,9 @@ final class LogScan {
     /** Takes the records of a scan, except those of type crc. */
     interface Visitor {
 
+        /** The next records are those of this segment. */
+        default void begin(SegmentName segment) {}
+
         /**
          * One record; the array behind it changes with the next.
          *
@@ -38,7 +41,8 @@ final class LogScan {
         for (int i = 0; i < segments.size(); i++) {
             OpenSegment segment = segments.get(i);
             SegmentReader reader =
-                    new SegmentReader(segment.file(), segment.name().in(directory), i == segments.size() - 1, crc);
+                    new SegmentReader(segment.file(), segment.name().in(directory), i == segments.size() - 1, crc, 0);
+            visitor.begin(segment.name());
             readHead(reader, i == 0, visitor);
             while (reader.next()) {
                 visit(reader, visitor);

@@ -7,9 +7,7 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +24,7 @@ final class Replay implements LogScan.Visitor {
 
     private final Path directory;
     private final SnapshotMark start;
-    private final List<Entry> entries = new ArrayList<>();
+    private final ReplayedEntries entries;
     private byte @Nullable [] metadata;
     private HardState hardState = HardState.EMPTY;
     private boolean markSeen;
@@ -36,10 +34,19 @@ final class Replay implements LogScan.Visitor {
     /** Marks after the start, by index. */
     private final TreeMap<Long, SnapshotMark> later = new TreeMap<>();
 
-    Replay(Path directory, SnapshotMark start) {
+    /** The end of the last record. The first of a segment is its metadata, so this is in the segment of each entry. */
+    private RecordPosition position = new RecordPosition(new SegmentName(0, 0), 0, 0);
+
+    Replay(Path directory, SnapshotMark start, ReplayedEntries entries) {
+        this.entries = entries;
         this.directory = directory;
         this.start = start;
         this.lastIndex = start.index();
+    }
+
+    @Override
+    public void begin(SegmentName segment) {
+        position = new RecordPosition(segment, 0, 0);
     }
 
     @Override
@@ -49,11 +56,12 @@ final class Replay implements LogScan.Visitor {
         int end = record.dataEnd();
         switch (record.type()) {
             case RecordType.METADATA -> metadata(record);
-            case RecordType.ENTRY -> entry(MessageReader.entry(bytes, from, end), record);
+            case RecordType.ENTRY -> entry(record.entry(), record);
             case RecordType.STATE -> hardState(MessageReader.hardState(bytes, from, end), record);
             case RecordType.MARK -> mark(MessageReader.mark(bytes, from, end), record);
             default -> throw record.damaged("unknown record type " + record.type());
         }
+        position = new RecordPosition(position.segment(), record.offset(), record.storedCrc());
     }
 
     private void metadata(SegmentReader record) throws WalException {
@@ -78,19 +86,16 @@ final class Replay implements LogScan.Visitor {
             throw record.damaged("entry " + entry + " follows entry " + lastIndex + "; a snapshot that covers the"
                     + " gap is required");
         }
-        if (slot > 0
-                && Long.compareUnsigned(
-                                entry.term(), entries.get((int) slot - 1).term())
-                        < 0) {
-            throw record.damaged("entry " + entry + " follows " + entries.get((int) slot - 1) + " of a later term");
+        if (slot > 0 && Long.compareUnsigned(entry.term(), entries.term((int) slot - 1)) < 0) {
+            throw record.damaged("entry " + entry + " follows one of the later term " + entries.term((int) slot - 1));
         }
-        entries.subList((int) slot, entries.size()).clear();
-        entries.add(entry);
+        entries.truncate((int) slot);
+        entries.append(entry, position);
         lastIndex = entry.index();
     }
 
     private void forgetTail() {
-        entries.clear();
+        entries.truncate(0);
         lastIndex = start.index();
     }
 
@@ -131,7 +136,7 @@ final class Replay implements LogScan.Visitor {
         for (SnapshotMark mark : later.values()) {
             requireReached(mark);
         }
-        return new LogContent(metadata, hardState, List.copyOf(entries));
+        return new LogContent(metadata, hardState, entries.finish());
     }
 
     /** A snapshot that was installed is not above the commit index; without it the entries before it are not known. */
@@ -139,8 +144,9 @@ final class Replay implements LogScan.Visitor {
         long slot = mark.index() - start.index() - 1;
         if (Long.compareUnsigned(mark.index(), hardState.commit()) <= 0
                 && slot < entries.size()
-                && entries.get((int) slot).term() != mark.term()) {
-            throw new WalException(directory + ": entry " + entries.get((int) slot) + " was replaced by a snapshot"
+                && entries.term((int) slot) != mark.term()) {
+            throw new WalException(directory + ": entry " + entries.term((int) slot) + "/" + mark.index()
+                    + " was replaced by a snapshot"
                     + " of term " + mark.term() + ", which is needed to open the WAL. Restore the snapshot file"
                     + " from a backup, or remove this member and add it again");
         }

@@ -1,6 +1,7 @@
 package dev.quoin.wal;
 
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.rpc.wire.FieldReader;
@@ -45,7 +46,10 @@ final class SegmentReader {
     private int dataFrom;
     private int dataEnd;
 
-    SegmentReader(DiskFile file, Path path, boolean newest, RunningCrc crc) throws IOException {
+    /** @param offset where the first record to read begins; {@code crc} has the value there */
+    SegmentReader(DiskFile file, Path path, boolean newest, RunningCrc crc, long offset) throws IOException {
+        this.offset = offset;
+        this.windowStart = offset;
         this.file = file;
         this.path = path;
         this.newest = newest;
@@ -260,6 +264,15 @@ final class SegmentReader {
 
     int dataEnd() {
         return dataEnd;
+    }
+
+    /** Decodes a record of type entry. */
+    Entry entry() throws WalException {
+        try {
+            return MessageReader.entry(window, dataFrom, dataEnd);
+        } catch (MalformedMessageException e) {
+            throw damaged("the record before this offset does not parse: " + e.getMessage());
+        }
     }
 
     byte[] copyOfData() {

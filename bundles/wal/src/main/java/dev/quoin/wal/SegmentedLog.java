@@ -31,6 +31,9 @@ final class SegmentedLog implements WriteAheadLog {
     /** Oldest first; the last is written to. */
     private final List<OpenSegment> segments;
 
+    /** The files from which the content's entries are read that are not on the heap. */
+    private final SegmentFiles replayed;
+
     /** The last argument of {@link #release}; {@link #purge(int)} reads it on its own thread. */
     private volatile long released;
 
@@ -54,12 +57,14 @@ final class SegmentedLog implements WriteAheadLog {
             WalContext context,
             Path directory,
             List<OpenSegment> segments,
+            SegmentFiles replayed,
             SegmentWriter writer,
             LogContent content,
             LogEnd end) {
         this.context = context;
         this.directory = directory;
         this.segments = new ArrayList<>(segments);
+        this.replayed = replayed;
         this.writer = writer;
         this.content = content;
         this.metadata = content.metadata();
@@ -216,6 +221,7 @@ final class SegmentedLog implements WriteAheadLog {
         for (int i = 0; i < newer - 1; i++) {
             segments.remove(0).file().close();
         }
+        replayed.release(index);
         released = index;
     }
 
@@ -249,7 +255,7 @@ final class SegmentedLog implements WriteAheadLog {
         }
         LogContent held = new LogContent(metadata, hardState, behindMark);
         LogEnd end = new LogEnd(mark, lastIndex);
-        context.retained().keep(new SegmentedLog(context, directory, segments, writer.again(), held, end));
+        context.retained().keep(new SegmentedLog(context, directory, segments, replayed, writer.again(), held, end));
     }
 
     /** What an opening from the newest mark would read; null where these are not all entries from there to the last. */
@@ -293,7 +299,7 @@ final class SegmentedLog implements WriteAheadLog {
     }
 
     private void closeFiles() throws IOException {
-        try {
+        try (replayed) {
             next.close();
         } finally {
             for (OpenSegment segment : segments) {

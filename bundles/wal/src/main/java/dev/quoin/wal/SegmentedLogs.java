@@ -2,6 +2,8 @@ package dev.quoin.wal;
 
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.log.LogReader;
+import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.wal.SalvagedLog;
@@ -12,7 +14,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -24,10 +28,13 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Write-ahead logs in etcd's format. Immediate, because it keeps a log open while no member uses the service. */
 @Component(immediate = true)
-public final class SegmentedLogs implements WriteAheadLogs {
+public final class SegmentedLogs implements WriteAheadLogs, LogReaders {
 
     private final RelayedMeters relay = new RelayedMeters();
     private final WalContext context;
+
+    /** By directory, the limits of the calls of {@link #openStreaming} that are under way. */
+    private final Map<Path, Long> streaming = new ConcurrentHashMap<>();
 
     /** Wires; nothing is opened here. */
     @Activate
@@ -81,7 +88,23 @@ public final class SegmentedLogs implements WriteAheadLogs {
 
     @Override
     public WriteAheadLog open(Path directory, SnapshotMark from) throws IOException {
-        return new LogDirectory(context, directory).open(from);
+        return new LogDirectory(context, directory).open(from, streaming.getOrDefault(directory, Long.MAX_VALUE));
+    }
+
+    @Override
+    public WriteAheadLog openStreaming(WriteAheadLogs logs, Path directory, SnapshotMark from, long heapBytesMax)
+            throws IOException {
+        streaming.put(directory, heapBytesMax);
+        try {
+            return logs.open(directory, from);
+        } finally {
+            streaming.remove(directory);
+        }
+    }
+
+    @Override
+    public LogReader reader(Path directory) {
+        return new ScanningReader(context.disk(), directory.toAbsolutePath().normalize());
     }
 
     @Override

@@ -94,7 +94,10 @@ public interface Raft {
      */
     boolean owesCommit(long index);
 
-    /** Sends the commit index with the next Ready to each follower that lacks it. A leader does so without this call too. */
+    /**
+     * Sends each follower the commit index and the entries that it lacks, with the next Ready. A leader does so without this
+     * call too, except for compacted entries that it has been waiting for.
+     */
     void tellCommit();
 
     /**
@@ -136,7 +139,8 @@ public interface Raft {
     /**
      * Applies a committed configuration change. Call this once for each configuration change in
      * {@link Ready#committedEntries()}, in log order, at any time after {@link #ready()}. If the application rejects
-     * the change, pass {@link ConfChange#refused()} instead.
+     * the change, pass {@link ConfChange#refused()} instead. An owner that replays old entries itself passes their changes
+     * before any other input.
      *
      * @return the configuration after this change, as {@link #confState()}
      */

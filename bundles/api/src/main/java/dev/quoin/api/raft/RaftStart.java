@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param hardState the last hard state written, {@link HardState#EMPTY} for a new member
  * @param snapshot the metadata of the snapshot that precedes the entries, with the configuration in force at
- *     {@code applied}
+ *     {@code applied}, or an earlier one if the owner passes the changes since to {@link Raft#applyConfChange} first
  * @param entries the entries after the snapshot, consecutive
  * @param applied the last index applied to the state machine, at or above the snapshot's index; later committed entries
  *     are handed out again
