@@ -3,6 +3,7 @@ package dev.quoin.raft;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Status.ProgressState;
+import dev.quoin.raft.log.RaftLog;
 import dev.quoin.raft.tracker.Progress;
 
 /** APP_RESP at a leader: updates the follower's {@link Progress} (paper §5.3). */
@@ -35,7 +36,7 @@ final class AppendResponses {
     private void rejected(Message answer, Progress progress) {
         long probe = answer.rejectHint();
         if (answer.logTerm() > 0) {
-            probe = node.log.findConflictByTerm(answer.rejectHint(), answer.logTerm());
+            probe = replication.findConflictByTerm(answer.rejectHint(), answer.logTerm());
         }
         if (progress.maybeDecreaseTo(answer.index(), probe)) {
             if (progress.state() == ProgressState.REPLICATE) {
@@ -56,7 +57,7 @@ final class AppendResponses {
             case REPLICATE -> progress.freeInflightsTo(answer.index());
             case SNAPSHOT -> {
                 // The snapshot may have come from another leader. Any will do that the leader's log continues.
-                if (progress.match() + 1 >= node.log.firstIndex()) {
+                if (replication.term(progress.match()) != RaftLog.UNKNOWN_TERM) {
                     progress.becomeReplicate();
                 }
             }

@@ -5,6 +5,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotSource;
+import dev.quoin.raft.log.CompactedEntries;
 import dev.quoin.raft.log.RaftLog;
 import dev.quoin.raft.tracker.Progress;
 import java.util.List;
@@ -17,10 +18,23 @@ final class Replication {
 
     private final Node node;
     private final SnapshotSource snapshots;
+    private final CompactedEntries compacted;
 
     Replication(Node node, SnapshotSource snapshots) {
         this.node = node;
         this.snapshots = snapshots;
+        this.compacted = new CompactedEntries(snapshots);
+    }
+
+    /** The term at an index, if a follower can be sent the entries after it, and otherwise {@link RaftLog#UNKNOWN_TERM}. */
+    long term(long index) {
+        return index >= node.log.firstIndex() - 1 ? node.log.term(index) : compacted.term(index);
+    }
+
+    /** As {@link RaftLog#findConflictByTerm}, and goes on among the compacted entries. */
+    long findConflictByTerm(long index, long term) {
+        long at = node.log.findConflictByTerm(index, term);
+        return at < node.log.firstIndex() ? compacted.findConflictByTerm(at, term) : at;
     }
 
     /** Schedules an append to each follower that has not been sent all entries, or the commit index. */
@@ -96,14 +110,14 @@ final class Replication {
         maybeSendAppend(to, progress, true);
     }
 
-    /** Sends the follower its next entries, or a snapshot if they are compacted. Returns whether a message was sent. */
+    /** Sends the follower its next entries, or a snapshot if they are gone. Returns whether a message was sent. */
     boolean maybeSendAppend(long to, Progress progress, boolean evenIfEmpty) {
         if (progress.paused()) {
             return false;
         }
         RaftLog log = node.log;
         long previous = progress.next() - 1;
-        long previousTerm = log.term(previous);
+        long previousTerm = term(previous);
         if (previousTerm == RaftLog.UNKNOWN_TERM) {
             return maybeSendSnapshot(to, progress);
         }
@@ -113,9 +127,10 @@ final class Replication {
         if (nothing && !evenIfEmpty) {
             return false;
         }
-        List<Entry> entries = nothing
-                ? List.of()
-                : log.entriesWithin(progress.next(), log.lastIndex() + 1, node.config.maxSizePerMsg());
+        List<Entry> entries = nothing ? List.of() : entries(to, progress.next());
+        if (!nothing && entries.isEmpty()) {
+            return false; // they are being read
+        }
         Message.Builder append = node.message(MessageType.APP, to)
                 .index(previous)
                 .logTerm(previousTerm)
@@ -125,6 +140,13 @@ final class Replication {
         progress.sentEntries(entries.size(), bytes(entries));
         progress.sentCommit(log.committed());
         return true;
+    }
+
+    private List<Entry> entries(long to, long from) {
+        RaftLog log = node.log;
+        return from < log.firstIndex()
+                ? compacted.entriesWithin(to, from, node.config.maxSizePerMsg())
+                : log.entriesWithin(from, log.lastIndex() + 1, node.config.maxSizePerMsg());
     }
 
     private boolean maybeSendSnapshot(long to, Progress progress) {

@@ -14,6 +14,7 @@ final class EntryRing {
     private Entry[] slots = new Entry[CAPACITY_MIN];
     private long first;
     private long next;
+    private long bytes;
 
     EntryRing(long firstIndex) {
         first = firstIndex;
@@ -33,6 +34,11 @@ final class EntryRing {
         return slots[slot(index)];
     }
 
+    /** The length of all entries' data. */
+    long bytes() {
+        return bytes;
+    }
+
     void append(Entry entry) {
         Invariant.check(entry.index() == next, "entry appended out of order", entry.index(), next);
         if (next - first == slots.length) {
@@ -40,6 +46,7 @@ final class EntryRing {
         }
         slots[slot(next)] = entry;
         next++;
+        bytes += entry.size();
     }
 
     /** Removes the entries from an index on. */
@@ -64,19 +71,19 @@ final class EntryRing {
     /** Removes all entries; the next one has the given index. */
     void restartAt(long index) {
         slots = new Entry[CAPACITY_MIN];
+        bytes = 0;
         first = index;
         next = index;
     }
 
-    /** Copies the entries in [from, to) to the end of an array. */
-    void copy(long from, long to, Entry[] target) {
-        int count = (int) (to - from);
-        if (count > 0) {
-            int start = slot(from);
-            int head = Math.min(count, slots.length - start);
-            System.arraycopy(slots, start, target, target.length - count, head);
-            System.arraycopy(slots, 0, target, target.length - count + head, count - head);
-        }
+    /** A copy of the entries in [from, to). */
+    Entry[] copy(long from, long to) {
+        Entry[] copy = new Entry[(int) (to - from)];
+        int start = slot(from);
+        int head = Math.min(copy.length, slots.length - start);
+        System.arraycopy(slots, start, copy, 0, head);
+        System.arraycopy(slots, 0, copy, head, copy.length - head);
+        return copy;
     }
 
     private int slot(long index) {
@@ -86,13 +93,13 @@ final class EntryRing {
     @SuppressWarnings("NullAway") // slots outside [first, next) hold null and are never read
     private void clear(long from, long to) {
         for (long index = from; index < to; index++) {
+            bytes -= get(index).size();
             slots[slot(index)] = null;
         }
     }
 
     private void resize(int capacity) {
-        Entry[] entries = new Entry[(int) (next - first)];
-        copy(first, next, entries);
+        Entry[] entries = copy(first, next);
         slots = new Entry[capacity];
         for (Entry entry : entries) {
             slots[slot(entry.index())] = entry;

@@ -31,7 +31,7 @@ public final class RaftLog {
     /** Counted for each entry beside its data, so that empty entries are bounded too. */
     public static final int ENTRY_OVERHEAD_BYTES = 16;
 
-    private final LogEntries held;
+    private final EntryRing held;
     private long baseTerm;
     private long committed;
     private long applying;
@@ -48,7 +48,7 @@ public final class RaftLog {
      */
     public RaftLog(RaftStart start) {
         long base = start.snapshot().index();
-        held = new LogEntries(base + 1);
+        held = new EntryRing(base + 1);
         baseTerm = start.snapshot().term();
         long lastTerm = baseTerm;
         for (Entry entry : start.entries()) {
@@ -64,7 +64,6 @@ public final class RaftLog {
         require(start.applied() >= base && start.applied() <= committed, "applied index is not in the committed log");
         applied = start.applied();
         applying = applied;
-        held.packTo(applied);
         stable = held.last();
         writing = stable;
     }
@@ -93,7 +92,7 @@ public final class RaftLog {
     /** The term at an index, {@link #UNKNOWN_TERM} outside the log. */
     public long term(long index) {
         if (index >= held.first() && index <= held.last()) {
-            return held.term(index);
+            return held.get(index).term();
         }
         return index == held.first() - 1 ? baseTerm : UNKNOWN_TERM;
     }
@@ -115,7 +114,7 @@ public final class RaftLog {
      */
     public long findConflictByTerm(long index, long term) {
         long at = Math.min(index, lastIndex());
-        while (at >= held.first() && held.term(at) > term) {
+        while (at >= held.first() && held.get(at).term() > term) {
             at--;
         }
         return at;
@@ -190,7 +189,7 @@ public final class RaftLog {
         long last = held.first() - 1;
         long left = held.bytes();
         while (left > bytesMax && last < index) {
-            left -= held.size(++last);
+            left -= held.get(++last).size();
         }
         compact(last);
     }
@@ -214,7 +213,7 @@ public final class RaftLog {
         long end = from;
         long bytes = 0;
         while (end < to) {
-            bytes += held.size(end) + ENTRY_OVERHEAD_BYTES;
+            bytes += held.get(end).size() + ENTRY_OVERHEAD_BYTES;
             if (bytes > bytesMax && end > from) {
                 break;
             }
@@ -273,7 +272,6 @@ public final class RaftLog {
     public void persisted(long appliedTo) {
         stable = Math.max(stable, writing);
         applied = Math.max(applied, appliedTo);
-        held.packTo(applied);
         if (snapshot != null && snapshot.index() == writingSnapshot) {
             snapshot = null; // a newer snapshot that arrived meanwhile stays pending
         }

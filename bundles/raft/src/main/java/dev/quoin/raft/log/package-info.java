@@ -1,4 +1,4 @@
-/** The log in memory: its entries, packed once they are applied, and the cursors that say how far it is durable, committed, applied. */
+/** The log in memory: its entries, and the cursors that say how far it is durable, committed, applied. */
 @NullMarked
 package dev.quoin.raft.log;
 
