@@ -1,19 +1,20 @@
 package dev.quoin.server;
 
+import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftConfig;
-import dev.quoin.api.raft.RaftStart;
-import dev.quoin.api.raft.Rafts;
-import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.raft.ApplyLoop;
+import dev.quoin.server.raft.CommittedLog;
 import dev.quoin.server.raft.DiskStall;
+import dev.quoin.server.raft.LogReplay;
 import dev.quoin.server.raft.LogWriter;
 import dev.quoin.server.raft.RaftLoop;
+import dev.quoin.server.raft.WalSource;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.SnapshotTaker;
 import java.io.IOException;
@@ -49,6 +50,17 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
                 stall,
                 snapshotSettings.markWithConfState(),
                 dependencies.executors());
+        CommittedLog committed =
+                new CommittedLog(booted.snapshot(), settings.options().raft().catchUpEntries(), dependencies.clock());
+        LogReplay replay = new LogReplay(
+                booted.snapshot(), booted.entries(), booted.hardState().commit(), committed);
+        LogReaders readers = dependencies.logReaders();
+        WalSource source = new WalSource(
+                committed,
+                readers == null
+                        ? null
+                        : readers.reader(settings.options().directory().wal()),
+                dependencies.executors());
         SnapshotTaker snapshots = new SnapshotTaker(
                 snapshotSettings,
                 dependencies,
@@ -57,37 +69,30 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
                 state::keyValues,
                 checkpoints,
                 log,
+                source,
                 booted.snapshot(),
                 booted.entries().stream().mapToLong(Entry::size).sum(),
                 booted.hardState().commit(),
-                peers.sender()::keepsLog,
                 failed);
         AtomicBoolean fenced = new AtomicBoolean();
-        SnapshotSource offered = () -> fenced.get() ? null : snapshots.latest();
-        Raft raft =
-                raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, offered);
+        source.offer(() -> fenced.get() ? null : snapshots.current());
+        RaftConfig config = settings.raft(booted.memberId(), dependencies.random());
+        Raft raft = booted.isNewCluster()
+                ? dependencies.rafts().bootstrap(config, booted.initialPeers(), source)
+                : dependencies
+                        .rafts()
+                        .start(config, replay.raftStart(booted.hardState(), booted.acknowledged()), source);
         RaftLoop loop = new RaftLoop(
                 raft,
                 settings.loop(booted.memberId()),
                 log,
                 new ApplyLoop(dependencies.executors()),
+                source,
                 peers.raftTransport(),
                 dependencies.executors());
+        loop.replayFirst(replay);
         state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall, fenced);
-    }
-
-    private static Raft raft(RaftConfig config, Rafts rafts, Booted booted, SnapshotSource snapshots) {
-        if (booted.isNewCluster()) {
-            return rafts.bootstrap(config, booted.initialPeers(), snapshots);
-        }
-        RaftStart start = new RaftStart(
-                booted.hardState(),
-                booted.snapshot(),
-                booted.entries(),
-                booted.snapshot().index(),
-                booted.acknowledged());
-        return rafts.start(config, start, snapshots);
     }
 
     /** Makes a member with corrupt data avoid leadership, and send no snapshot if it has to lead. */

@@ -9,6 +9,7 @@ import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.mvcc.MvccStores;
@@ -77,7 +78,10 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
                     PeerTransports peers,
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
-                    AuthStores auth) {
+                    AuthStores auth,
+            @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    LogReaders logReaders) {
         StartConditions conditions = StartConditions.of(context);
         BooleanSupplier started = () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED);
         filters = FilterChain.inFramework(
@@ -87,6 +91,7 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
         dependencies = new MemberDependencies(
                 rafts,
                 logs,
+                logReaders,
                 snapshots,
                 images,
                 backend,

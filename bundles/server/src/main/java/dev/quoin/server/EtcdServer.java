@@ -21,7 +21,6 @@ import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.LevelSettings;
-import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.Versions;
@@ -31,7 +30,6 @@ import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.VersionState;
-import dev.quoin.server.raft.LogTrimmer;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.TickAdvance;
 import dev.quoin.server.service.MemberContext;
@@ -159,12 +157,6 @@ final class EtcdServer implements AutoCloseable {
         services.pipeline().scheduleEssential("raft ticks", options.raft().heartbeatMillis(), loop()::tick);
         services.start(events::ready);
         timer.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
-        boolean longerLogWanted = options.raft().catchUpEntries() > MemberConfig.DEFAULT_CATCH_UP_ENTRIES;
-        LogTrimmer.schedule(
-                timer,
-                longerLogWanted,
-                peers::allActive,
-                () -> loop().trimLog(state.store().sizeInUse()));
         integrity.start(timer);
         timer.every(LOOK_MILLIS, this::checkStore);
         timer.every(LOOK_MILLIS, this::lookForDatabase);

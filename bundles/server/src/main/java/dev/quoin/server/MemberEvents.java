@@ -147,7 +147,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         if (state.membership().versions().takeSnapshotRequest()) {
             consensus.snapshots().cutLog();
         }
-        consensus.snapshots().applied(index, term, confState, consensus.loop());
+        consensus.snapshots().applied(index, term, confState);
         publish();
     }
 

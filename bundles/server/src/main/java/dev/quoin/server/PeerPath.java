@@ -134,10 +134,6 @@ final class PeerPath implements AutoCloseable {
         return peers.active();
     }
 
-    boolean allActive() {
-        return peers.allActive();
-    }
-
     AppendTraffic traffic() {
         return traffic;
     }

@@ -8,12 +8,12 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
-import dev.quoin.server.raft.LogBacklog;
+import dev.quoin.server.snapshot.SnapshotRule;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The log since the last snapshot is on the heap, so it stays in proportion to the store. */
+/** A start replays the log since the last snapshot, so it stays in proportion to the store. */
 @Timeout(60)
 final class SnapshotIntervalTest {
     private static final String MEBIBYTE = "x".repeat(1 << 20);
@@ -35,8 +35,8 @@ final class SnapshotIntervalTest {
 
     @Test
     void aLargeStoreOrV2TreeKeepsTheWholeInterval() {
-        assertThat(LogBacklog.intervalBytes(1L << 30, 0)).isEqualTo(LogBacklog.INTERVAL_BYTES);
-        assertThat(LogBacklog.intervalBytes(0, 8L << 20)).isEqualTo(LogBacklog.INTERVAL_BYTES);
+        assertThat(SnapshotRule.intervalBytes(1L << 30, 0)).isEqualTo(SnapshotRule.INTERVAL_BYTES_MAX);
+        assertThat(SnapshotRule.intervalBytes(0, 8L << 20)).isEqualTo(SnapshotRule.INTERVAL_BYTES_MAX);
     }
 
     @Test
@@ -85,6 +85,8 @@ final class SnapshotIntervalTest {
         for (int i = 0; i < 10; i++) {
             member.putAndWait("k", MEBIBYTE);
         }
-        assertThat(member.member.loop().backlog().sinceBegun()).isGreaterThan(10 << 20);
+        // Closing waits for a snapshot that has begun.
+        member.member.consensus().snapshots().close();
+        assertThat(member.member.consensus().snapshots().latest()).isNull();
     }
 }

@@ -46,6 +46,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,18 @@ final class WiredMember implements AutoCloseable {
     static WiredMember start(
             CrashableDisk disk, WiredPeers network, ActiveBackend backend, Map<String, Object> settings)
             throws IOException, BootException {
-        WiredMember wired = new WiredMember(disk, network, backend, settings, null);
+        return start(disk, network, backend, settings, UnaryOperator.identity());
+    }
+
+    /** Starts a member with other providers. */
+    static WiredMember start(
+            CrashableDisk disk,
+            WiredPeers network,
+            ActiveBackend backend,
+            Map<String, Object> settings,
+            UnaryOperator<MemberDependencies> change)
+            throws IOException, BootException {
+        WiredMember wired = new WiredMember(disk, network, backend, settings, null, change);
         wired.member.start();
         return wired;
     }
@@ -89,7 +101,8 @@ final class WiredMember implements AutoCloseable {
     static WiredMember startWithAuth(CrashableDisk disk, WiredPeers network, Map<String, Object> settings)
             throws IOException, BootException {
         AuthStores auth = new BucketAuthStores(new SystemClock());
-        WiredMember wired = new WiredMember(disk, network, MemoryBackends.on(disk), settings, auth);
+        WiredMember wired =
+                new WiredMember(disk, network, MemoryBackends.on(disk), settings, auth, UnaryOperator.identity());
         wired.member.start();
         return wired;
     }
@@ -99,13 +112,14 @@ final class WiredMember implements AutoCloseable {
             WiredPeers network,
             ActiveBackend backend,
             Map<String, Object> settings,
-            AuthStores auth)
+            AuthStores auth,
+            UnaryOperator<MemberDependencies> change)
             throws IOException, BootException {
         StallingDisk disk = new StallingDisk(kept);
         this.name = (String) settings.get("name");
         this.disk = kept;
         this.stalling = disk;
-        MemberDependencies dependencies = dependencies(disk, network, backend, meters, auth);
+        MemberDependencies dependencies = change.apply(dependencies(disk, network, backend, meters, auth));
         authenticators = dependencies.authenticators();
         member = ServerLifecycle.open(Flags.options(settings), dependencies, observer(), () -> false, null);
     }

@@ -84,7 +84,7 @@ final class WorkerFailureTest {
     }
 
     @Test
-    void anErrorOnTheSnapshotThreadStopsTheMember() throws Exception {
+    void anErrorOnTheCheckpointThreadStopsTheMember() throws Exception {
         failOneCheckpoint(new StackOverflowError("injected"));
         assertThat(alone.fatal.get(60, TimeUnit.SECONDS)).hasMessage("injected");
     }
@@ -110,7 +110,7 @@ final class WorkerFailureTest {
                 BackendSnapshot.class.getClassLoader(),
                 new Class<?>[] {BackendSnapshot.class},
                 (proxy, method, arguments) -> {
-                    boolean saving = Thread.currentThread().getName().startsWith("quoin-snapshot");
+                    boolean saving = Thread.currentThread().getName().startsWith("quoin-checkpoint-writer");
                     if (saving && method.getName().equals("scan") && thrown.complete(true)) {
                         throw failure;
                     }

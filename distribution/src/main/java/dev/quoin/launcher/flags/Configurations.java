@@ -19,6 +19,9 @@ final class Configurations {
     /** The letters of {@code flags.txt}. */
     static final Map<String, String> PIDS = Map.of("m", MEMBER, "e", ENDPOINT);
 
+    /** Passed on only if it is given, because the member then counts entries as etcd does, and otherwise goes by their size. */
+    private static final String CATCH_UP_ENTRIES = "snapshot-catchup-entries";
+
     private final Settings settings;
 
     Configurations(Settings settings) {
@@ -29,7 +32,8 @@ final class Configurations {
     Map<String, Map<String, Object>> build() throws Refusal {
         Map<String, Map<String, Object>> configurations = new TreeMap<>();
         for (Flag flag : settings.table().all()) {
-            if (!settings.isSettled(flag)) {
+            if (!settings.isSettled(flag)
+                    || (flag.name().equals(CATCH_UP_ENTRIES) && !settings.isExplicit(CATCH_UP_ENTRIES))) {
                 continue;
             }
             for (Map.Entry<String, String> place : flag.places().entrySet()) {

@@ -22,7 +22,7 @@ public final class HeapTrimmer {
     /** Two minutes, after which Go's runtime collects too. */
     static final int CHECKS_BETWEEN_REGULAR = 40;
 
-    /** The log of a burst stays in memory for up to two minutes, so the first regular collection may find little. */
+    /** What a burst leaves behind may stay reachable for a while, so the first regular collection may find little. */
     private static final int REGULAR_WITHOUT_CHANGE_MAX = 2;
 
     /** The script's largest young generation, which is free after each young collection. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,18 @@ class ConfigurationsTest {
                 .containsEntry("data-dir", "d")
                 .containsEntry("storage-backend", "")
                 .containsEntry("auto-compaction-retention", "0");
+    }
+
+    @Test
+    void passesTheCatchUpEntriesOnlyIfTheyAreGiven() throws IOException {
+        assertThat(Launched.with(directory, "--data-dir=d", "--compatibility-level=3.6")
+                        .configuration(Configurations.MEMBER))
+                .doesNotContainKey("snapshot-catchup-entries");
+        for (String flag : List.of("--snapshot-catchup-entries=5000", "--experimental-snapshot-catchup-entries=5000")) {
+            assertThat(Launched.with(directory, "--data-dir=d", "--compatibility-level=3.6", flag)
+                            .configuration(Configurations.MEMBER))
+                    .containsEntry("snapshot-catchup-entries", 5_000L);
+        }
     }
 
     @Test

@@ -176,7 +176,8 @@ final class Machine {
         world.levels().restarts(this);
         disk = new MachineDisk(platter, born, world.tally());
         disk.full(full);
-        logs = OpenedMember.logs(disk, clock);
+        WriteAheadLogs own = OpenedMember.logs(disk, clock);
+        logs = world.walReads().map(reads -> reads.observe(this, own)).orElse(own);
         store.mount(disk);
         world.scheduler().at(world.scheduler().now(), born, () -> open(born));
     }

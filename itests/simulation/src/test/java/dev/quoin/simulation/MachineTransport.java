@@ -60,6 +60,7 @@ final class MachineTransport implements PeerTransport {
             }
             world.invariants().sent(message);
             world.traps().sent(here, message);
+            world.walReads().ifPresent(reads -> reads.sent(here, message));
             Machine target = peer.machine();
             boolean left = target != null
                     && (peer.canBeDialed() || isReachedBy(message.to()))

@@ -52,7 +52,7 @@ final class Pace {
         }
         long micros =
                 switch (executor) {
-                    case "quoin-wal", "quoin-snapshot" -> syncMicrosMax;
+                    case "quoin-wal", "quoin-snapshot", "quoin-checkpoint-writer", "quoin-read-wal" -> syncMicrosMax;
                     case "quoin-apply" -> applyMicrosMax;
                     default -> HANDOVER_MICROS;
                 };

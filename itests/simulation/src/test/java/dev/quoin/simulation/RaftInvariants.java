@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * What must hold after every event (Raft paper, Figure 3): one leader a term, logs that match, what is committed is for
- * ever, nothing applied that is not committed, one vote a term also across crashes.
+ * ever, nothing applied that is not committed, nothing else sent as committed, one vote a term also across crashes.
  */
 final class RaftInvariants {
 
@@ -166,7 +166,35 @@ final class RaftInvariants {
             voted(message.from(), message.term(), message.from());
         } else if (message.type() == MessageType.VOTE_RESP && !message.reject()) {
             voted(message.from(), message.term(), message.to());
+        } else if (message.type() == MessageType.APP) {
+            checkAppend(message);
         }
+    }
+
+    private void checkAppend(Message append) {
+        Entry before = append.index() <= append.commit() ? committed.get(append.index()) : null;
+        require(
+                Violation.WRONG_ENTRY_SENT,
+                before == null || before.term() == append.logTerm(),
+                "%x sent term %d for %s",
+                append.from(),
+                append.logTerm(),
+                before);
+        for (Entry entry : append.entries()) {
+            Entry truth = entry.index() <= append.commit() ? committed.get(entry.index()) : null;
+            require(
+                    Violation.WRONG_ENTRY_SENT,
+                    truth == null || truth.equals(entry),
+                    "%x sent %s, not %s",
+                    append.from(),
+                    entry,
+                    truth);
+        }
+    }
+
+    /** Whether a member was seen to commit an entry at this index. */
+    boolean knowsCommitted(long index) {
+        return committed.containsKey(index);
     }
 
     private void voted(long voter, long term, long candidate) {

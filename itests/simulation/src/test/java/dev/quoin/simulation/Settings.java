@@ -86,6 +86,15 @@ record Settings(
 
     /** Returns these settings with one level for all members. */
     Settings at(String level) {
+        return with(List.of(level), catchUpEntries);
+    }
+
+    /** Returns these settings with another {@code --snapshot-catchup-entries}, which is not set if it is negative. */
+    Settings keeping(long entries) {
+        return with(levels, entries);
+    }
+
+    private Settings with(List<String> levels, long catchUpEntries) {
         return new Settings(
                 initialMembers,
                 machines,
@@ -102,7 +111,7 @@ record Settings(
                 durableStores,
                 reconfigures,
                 strictReconfiguration,
-                List.of(level),
+                levels,
                 quotaBytes);
     }
 

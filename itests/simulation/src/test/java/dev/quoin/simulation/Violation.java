@@ -12,6 +12,10 @@ enum Violation {
     LOGS_DIFFER,
     /** Two members committed different entries at one index. */
     COMMITTED_ENTRY_CHANGED,
+    /** A leader sent another entry as committed than the one that is. */
+    WRONG_ENTRY_SENT,
+    /** A member cannot read an entry back though nothing is wrong with its disk. */
+    WAL_UNREADABLE,
     /** A member's commit index fell. */
     COMMIT_INDEX_FELL,
     /** A member applied what it does not know to be committed. */

@@ -7,6 +7,7 @@ import dev.quoin.history.History;
 import dev.quoin.history.WatchLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -45,6 +46,7 @@ final class World {
     private final Caretaker caretaker;
     private final Levels levels;
     private @Nullable V2Workload v2;
+    private @Nullable WalReads walReads;
     private boolean peace;
     private long numbers;
     private long thresholdSeed;
@@ -93,6 +95,17 @@ final class World {
             new BulkClient(world, new Random(world.random.nextLong())).start();
         }
         return world;
+    }
+
+    /** Gives the members a cache of a few entries, and lets some of their reads from the WAL fail. Before {@link #run}. */
+    WalReads addWalReads() {
+        thresholdSeed = WalReads.thresholdSeed(random);
+        walReads = new WalReads(this, new Random(random.nextLong()));
+        return walReads;
+    }
+
+    Optional<WalReads> walReads() {
+        return Optional.ofNullable(walReads);
     }
 
     /** Adds v2 clients, unless a member may reach a level without the v2 API. Before {@link #run}. */

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param initialPeers the initial members of a new cluster, empty when restarting
  * @param snapshot where the replay begins
+ * @param entries those after the snapshot. The list may read them from the disk, and may not fit on the heap: do not copy it
  * @param tree the v2 tree at that point
  * @param acknowledged see {@link MemberState#lostEntries}
  * @param earlierReleaseUntil see {@link MemberState}

@@ -13,6 +13,7 @@ import dev.quoin.server.membership.MembershipJson;
 import dev.quoin.server.membership.Removal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -52,9 +53,7 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
             Rafts rafts,
             WriteAheadLog log)
             throws IOException {
-        List<Entry> entries = new ArrayList<>(logged.stream()
-                .filter(entry -> entry.index() <= hardState.commit())
-                .toList());
+        List<Entry> entries = upTo(hardState.commit(), logged);
         if (entries.size() < logged.size()) {
             LOG.atInfo()
                     .addKeyValue("commit-index-from-wal", hardState.commit())
@@ -63,16 +62,33 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
         }
         ConfState before = RepairedMembership.logged(start, entries, Long.MAX_VALUE, rafts);
         List<Entry> appended = changes(self, before, removal, hardState, rafts);
-        entries.addAll(appended);
-        long commit = entries.isEmpty()
-                ? hardState.commit()
-                : entries.get(entries.size() - 1).index();
+        long commit = hardState.commit() + appended.size();
         LOG.atInfo().addKeyValue("commit-index", commit).log("forcing restart member");
         HardState forced = new HardState(hardState.term(), hardState.vote(), commit);
         if (!appended.isEmpty()) {
             log.save(forced, appended);
         }
-        return new ForcedCluster(forced, entries);
+        return new ForcedCluster(forced, joined(entries, appended));
+    }
+
+    /** A view of consecutive entries up to an index. The entries of a long log do not fit on the heap, so they are not copied. */
+    static List<Entry> upTo(long index, List<Entry> entries) {
+        long count = entries.isEmpty() ? 0 : index - entries.get(0).index() + 1;
+        return entries.subList(0, (int) Math.max(0, Math.min(entries.size(), count)));
+    }
+
+    private static List<Entry> joined(List<Entry> first, List<Entry> second) {
+        return new AbstractList<>() {
+            @Override
+            public Entry get(int at) {
+                return at < first.size() ? first.get(at) : second.get(at - first.size());
+            }
+
+            @Override
+            public int size() {
+                return first.size() + second.size();
+            }
+        };
     }
 
     /** Adds or promotes this member, if necessary, before it removes the others: there must always be a voter. */

@@ -133,12 +133,7 @@ public final class StateChecks implements SnapshotChecks {
     private V2Store committedTree(Booted booted) throws IOException {
         V2Store copy = trees.copy(booted.tree());
         V2Operations.replay(
-                copy,
-                booted.entries().stream()
-                        .filter(entry -> entry.index() > booted.snapshot().index()
-                                && entry.index() <= booted.hardState().commit())
-                        .toList(),
-                booted.earlierReleaseUntil());
+                copy, ForcedCluster.upTo(booted.hardState().commit(), booted.entries()), booted.earlierReleaseUntil());
         return copy;
     }
 

@@ -1,6 +1,8 @@
 package dev.quoin.server.bootstrap;
 
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.jvm.Threshold;
+import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.raft.BootstrapPeer;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
@@ -24,6 +26,7 @@ import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WriteCounters;
+import dev.quoin.server.snapshot.SnapshotRule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +40,10 @@ import org.slf4j.LoggerFactory;
 final class StoredLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
+
+    /** The entries since the newest snapshot usually fit into this, and are then read from the disk only once. */
+    private static final Threshold HEAP_BYTES_MAX =
+            Threshold.bytes("replayed-on-heap", (int) (SnapshotRule.INTERVAL_BYTES_MAX * 3 / 2));
 
     private final MemberOptions options;
     private final DataDirectory directory;
@@ -67,8 +74,11 @@ final class StoredLog {
         V2Store tree = start.isPresent()
                 ? dependencies.v2stores().recover(start.get().data())
                 : dependencies.v2stores().create();
-        WriteAheadLog log =
-                dependencies.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
+        SnapshotMark from = new SnapshotMark(point.index(), point.term(), null);
+        LogReaders readers = dependencies.logReaders();
+        WriteAheadLog log = readers == null
+                ? dependencies.logs().open(directory.wal(), from)
+                : readers.openStreaming(dependencies.logs(), directory.wal(), from, HEAP_BYTES_MAX.get());
         try {
             return read(log, start.isPresent(), point, tree, store);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
@@ -171,9 +181,7 @@ final class StoredLog {
     /** Precedes the removals in the log. A start that repeats the force after a crash finds the record. */
     private void recordFork(long self, SnapshotMetadata point, HardState hardState, List<Entry> entries)
             throws IOException {
-        List<Entry> committed = entries.stream()
-                .filter(entry -> entry.index() <= hardState.commit())
-                .toList();
+        List<Entry> committed = ForcedCluster.upTo(hardState.commit(), entries);
         Set<Long> others = ForcedCluster.members(point.confState(), committed, dependencies.rafts());
         others.remove(self);
         List<Fork> forks = new ArrayList<>(files.forks());

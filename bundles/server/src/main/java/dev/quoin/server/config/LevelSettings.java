@@ -60,7 +60,6 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
         return new SnapshotSettings(
                 options.directory(),
                 count == 0 ? byLevel : count,
-                options.raft().catchUpEntries(),
                 options.storage().maxSnapshots(),
                 options.storage().maxWals(),
                 level.atLeast(CompatibilityLevel.V3_5));

@@ -5,8 +5,6 @@ public @interface MemberConfig {
 
     String PID = "dev.quoin.member";
 
-    long DEFAULT_CATCH_UP_ENTRIES = 5000;
-
     String name() default "default";
 
     String data$_$dir() default "";
@@ -17,7 +15,8 @@ public @interface MemberConfig {
 
     long snapshot$_$count() default 0;
 
-    long snapshot$_$catchup$_$entries() default DEFAULT_CATCH_UP_ENTRIES;
+    /** Negative if it is not set. */
+    long snapshot$_$catchup$_$entries() default -1;
 
     long heartbeat$_$interval() default 100;
 

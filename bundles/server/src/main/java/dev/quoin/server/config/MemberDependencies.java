@@ -4,6 +4,7 @@ import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.peer.PeerTransports;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The services that a member needs, each from another bundle.
  *
+ * @param logReaders reads old entries back; null if no bundle provides that, and followers that lag then get snapshots
  * @param peers the peer transport; null if it is not installed, which a cluster of one can do without
  * @param executors makes the member's threads and timers
  * @param random draws election timeouts; used by one thread
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record MemberDependencies(
         Rafts rafts,
         WriteAheadLogs logs,
+        @Nullable LogReaders logReaders,
         SnapshotFiles snapshots,
         DatabaseImages images,
         ActiveBackend backend,
@@ -64,6 +67,7 @@ public record MemberDependencies(
         this(
                 rafts,
                 logs,
+                logs instanceof LogReaders readers ? readers : null,
                 snapshots,
                 images,
                 backend,
@@ -86,6 +90,7 @@ public record MemberDependencies(
         return new MemberDependencies(
                 rafts,
                 logs,
+                logReaders,
                 snapshots,
                 images,
                 backend,

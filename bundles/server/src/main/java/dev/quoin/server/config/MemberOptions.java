@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A member's settings, parsed from {@link MemberConfig}.
@@ -42,13 +43,14 @@ public record MemberOptions(
      *
      * @param preVote empty for the level's default
      * @param snapshotCount entries between snapshots, 0 for the level's default
+     * @param catchUpEntries entries that are kept before a snapshot; empty to decide by their size
      */
     public record Raft(
             long heartbeatMillis,
             long electionMillis,
             Optional<Boolean> preVote,
             long snapshotCount,
-            long catchUpEntries,
+            OptionalLong catchUpEntries,
             boolean initialElectionTickAdvance) {
 
         public int electionTicks() {
@@ -182,7 +184,9 @@ public record MemberOptions(
                                 ? Optional.empty()
                                 : Optional.of(Boolean.parseBoolean(config.pre$_$vote())),
                         config.snapshot$_$count(),
-                        config.snapshot$_$catchup$_$entries(),
+                        config.snapshot$_$catchup$_$entries() < 0
+                                ? OptionalLong.empty()
+                                : OptionalLong.of(config.snapshot$_$catchup$_$entries()),
                         config.initial$_$election$_$tick$_$advance()),
                 new Storage(config.max$_$snapshots(), config.max$_$wals(), config.quota$_$backend$_$bytes()),
                 new Limits(config.max$_$request$_$bytes(), config.warning$_$apply$_$duration()),

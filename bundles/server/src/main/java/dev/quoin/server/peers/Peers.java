@@ -104,12 +104,6 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
         return active;
     }
 
-    /** Whether all other members can be reached. */
-    public boolean allActive() {
-        return membership.members().stream()
-                .allMatch(member -> member.id() == self || transport.activeSince(member.id()) != 0);
-    }
-
     @Override
     public boolean reachesAnybody() {
         return active() > 0;

@@ -15,9 +15,7 @@ final class Pending {
         /** For a leader, because Raft dropped the proposal. */
         LEADER,
         /** For the apply thread to catch up with the commit index. */
-        TURN,
-        /** For a snapshot to make room in the log. */
-        SNAPSHOT
+        TURN
     }
 
     final @Nullable InternalRaftRequest request;
@@ -26,13 +24,12 @@ final class Pending {
     /** The heap that {@link HeapAdmission} has reserved for what the request may add to the replicated state. */
     final long reservedBytes;
 
-    /** When the request arrived, or when its wait for a snapshot ended. */
-    volatile long startNanos;
+    final long startNanos;
 
     final Completion completion;
     private final AtomicReference<Wait> waits = new AtomicReference<>(Wait.ENTRY);
 
-    /** The encoded entry, during {@link Wait#TURN} or {@link Wait#SNAPSHOT}. */
+    /** The encoded entry, during {@link Wait#TURN}. */
     volatile byte @Nullable [] held;
 
     Pending(

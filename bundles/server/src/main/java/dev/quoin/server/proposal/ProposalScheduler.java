@@ -2,7 +2,6 @@ package dev.quoin.server.proposal;
 
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.server.apply.AppliedIndex;
-import dev.quoin.server.raft.LogBacklog;
 import dev.quoin.server.raft.RaftLoop;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,8 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 
 /**
- * Decides when a pending request is handed to Raft: at once, or after a wait for a leader, for the apply thread to catch up, or
- * for a snapshot to make room in the log.
+ * Decides when a pending request is handed to Raft: at once, or after a wait for a leader or for the apply thread to catch up.
  */
 final class ProposalScheduler {
     /** Most entries that may be committed but not applied before new requests have to wait; etcd refuses them at once. */
@@ -25,22 +23,12 @@ final class ProposalScheduler {
     /** The longest wait for earlier entries to be applied. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /** Longest wait for a snapshot to make room in the log. It has a limit since the client may have left. */
-    static final long SNAPSHOT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
-    /**
-     * Maximum bytes that one sweep proposes after a snapshot. Resuming all writes at once would overrun the log's share of the
-     * heap.
-     */
-    static final long RESUMED_BYTES_MAX = LogBacklog.INTERVAL_BYTES / 8;
-
     private final RaftLoop loop;
     private final AppliedIndex applied;
     private final PendingRequests pending;
     private final LongConsumer overloaded;
     private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
     private final AtomicInteger delayed = new AtomicInteger();
-    private long resumedBytes;
 
     /** A proposal that waits for a leader, with the task that proposes it again. */
     private record Held(long id, Runnable again) {}
@@ -59,10 +47,6 @@ final class ProposalScheduler {
         // The member is not ready until its attributes are published, so that entry is never delayed.
         if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
             propose(id, data);
-        } else if ((waiting.reservedBytes > 0 || data.length > LogBacklog.SMALL_ENTRY_BYTES)
-                && loop.backlog().full()) {
-            waiting.held = data;
-            waiting.waitFor(Pending.Wait.SNAPSHOT);
         } else if (applied.get() < due) {
             delay(id, waiting, due, data);
         } else {
@@ -107,12 +91,9 @@ final class ProposalScheduler {
 
     /** Ends the waits that are over, and passes every request that this does not concern to {@code others}. One thread. */
     void sweep(long now, BiConsumer<Long, Pending> others) {
-        resumedBytes = 0;
         pending.forEach((id, waiting) -> {
             if (now - waiting.startNanos > DELAY_NANOS_MAX && waiting.end(Pending.Wait.TURN)) {
                 overloaded.accept(id);
-            } else if (waiting.waitsFor(Pending.Wait.SNAPSHOT)) {
-                resume(id, waiting, now);
             } else {
                 others.accept(id, waiting);
             }
@@ -121,17 +102,6 @@ final class ProposalScheduler {
         // A leader drops proposals during a leadership transfer, and no event reports that it has abandoned one.
         if (loop.leading()) {
             proposeHeld();
-        }
-    }
-
-    /** Proposes a request if the log has room again. Its time-out restarts, so that the wait cannot make its outcome unknown. */
-    private void resume(long id, Pending waiting, long now) {
-        if (now - waiting.startNanos > SNAPSHOT_WAIT_NANOS_MAX) {
-            overloaded.accept(id);
-        } else if (resumedBytes < RESUMED_BYTES_MAX && !loop.backlog().full() && waiting.end(Pending.Wait.SNAPSHOT)) {
-            resumedBytes += waiting.bytes;
-            waiting.startNanos = now;
-            propose(id, Objects.requireNonNull(waiting.held));
         }
     }
 

@@ -37,6 +37,10 @@ public final class ApplyLoop {
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable Applier applier;
     private volatile boolean closed;
+    private volatile long applied;
+
+    /** Whether a replay was left unfinished, so that no later entry may be applied. */
+    private boolean abandoned;
 
     public ApplyLoop(MemberExecutors executors) {
         executor = executors.serial("quoin-apply", () -> {});
@@ -80,6 +84,34 @@ public final class ApplyLoop {
         });
     }
 
+    /**
+     * Queues a replay, which ends early if this loop is closed.
+     *
+     * @param configured runs on the executor once the replay's changes of the configuration are applied
+     */
+    void replay(LogReplay replay, Runnable configured) {
+        run(() -> {
+            abandoned = !replay.configure(this::runUnlessClosed);
+            if (!abandoned) {
+                configured.run();
+                abandoned = !replay.finish(this::runUnlessClosed);
+            }
+        });
+    }
+
+    private boolean runUnlessClosed(List<Entry> entries) {
+        boolean open = !closed;
+        if (open) {
+            run(entries);
+        }
+        return open;
+    }
+
+    /** The last index of the entries that were applied. Any thread. */
+    long applied() {
+        return applied;
+    }
+
     /** Whether the queue has reached one of its bounds. Any thread. */
     boolean full() {
         return queued.get() >= WAITING_MAX || queuedBytes.get() >= WAITING_BYTES_MAX;
@@ -107,7 +139,9 @@ public final class ApplyLoop {
         executor.submit(() -> {
             applying.lock();
             try {
-                task.run();
+                if (!abandoned) {
+                    task.run();
+                }
             } finally {
                 applying.unlock();
             }
@@ -127,6 +161,7 @@ public final class ApplyLoop {
     private void run(List<Entry> entries) {
         try {
             Objects.requireNonNull(applier, "not started").apply(entries);
+            applied = entries.get(entries.size() - 1).index();
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

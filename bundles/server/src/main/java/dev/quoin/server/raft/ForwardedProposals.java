@@ -9,11 +9,12 @@ import dev.quoin.api.raft.Raft;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 
 /**
  * Proposals that followers have forwarded. Raft silently drops those that arrive during a leadership transfer, and
  * their clients would time out. This class holds them briefly and proposes them again, usually to the next leader. It
- * also holds large ones while the log exceeds its share of the heap. Raft's thread.
+ * also holds large ones while the log's unapplied end exceeds its share of the heap. Raft's thread.
  */
 final class ForwardedProposals {
 
@@ -29,6 +30,9 @@ final class ForwardedProposals {
     /** For how many election time-outs a proposal is held: one for a leadership transfer, and one for the election. */
     private static final int HELD_TIMEOUTS = 2;
 
+    /** Entries up to this size, such as deletes and a starting member's attributes, never wait for room. */
+    static final int SMALL_ENTRY_BYTES = 1 << 10;
+
     private record Held(List<byte[]> data, long tick) {
 
         long bytes() {
@@ -37,18 +41,16 @@ final class ForwardedProposals {
     }
 
     private final Raft raft;
-    private final LogBacklog backlog;
+    private final BooleanSupplier hasRoom;
     private final long heldTicksMax;
     private final Queue<Held> held = new ArrayDeque<>();
     private long heldBytes;
     private long ticks;
 
-    /** The last tick in which a proposal was admitted to a log that was too large. */
-    private long excessTick = -1;
-
-    ForwardedProposals(Raft raft, LogBacklog backlog, int electionTicks) {
+    /** @param hasRoom whether the heap has room for more unapplied entries */
+    ForwardedProposals(Raft raft, BooleanSupplier hasRoom, int electionTicks) {
         this.raft = raft;
-        this.backlog = backlog;
+        this.hasRoom = hasRoom;
         this.heldTicksMax = (long) HELD_TIMEOUTS * electionTicks;
     }
 
@@ -87,21 +89,8 @@ final class ForwardedProposals {
         heldBytes -= held.remove().bytes();
     }
 
-    /**
-     * Only an applied entry starts the snapshot that shrinks the log, so one proposal a tick is admitted until that
-     * snapshot has started.
-     */
-    private boolean hasRoom(Held one) {
-        if (one.bytes() <= LogBacklog.SMALL_ENTRY_BYTES || raft.logBytes() <= backlog.bytesMax()) {
-            return true;
-        }
-        boolean passes = !backlog.saving() && excessTick < ticks;
-        excessTick = ticks;
-        return passes;
-    }
-
     private boolean proposed(Held one) {
-        if (!hasRoom(one)) {
+        if (one.bytes() > SMALL_ENTRY_BYTES && !hasRoom.getAsBoolean()) {
             return false;
         }
         try {

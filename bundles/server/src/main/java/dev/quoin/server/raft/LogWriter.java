@@ -1,6 +1,5 @@
 package dev.quoin.server.raft;
 
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.Raft;
@@ -33,7 +32,6 @@ public final class LogWriter {
     private final AtomicReference<HardState> pending = new AtomicReference<>(HardState.EMPTY);
     private volatile HardState written = HardState.EMPTY;
     private volatile long bytesWritten;
-    private final LogBacklog backlog = new LogBacklog(() -> bytesWritten, MemberJvm.heapBytes());
 
     /**
      * @param snapshots keeps snapshots from the leader
@@ -51,10 +49,6 @@ public final class LogWriter {
         this.stall = stall;
         this.marksWithConfState = marksWithConfState;
         this.executor = executors.serial("quoin-wal", () -> {});
-    }
-
-    public LogBacklog backlog() {
-        return backlog;
     }
 
     void start(RaftListener listener) {

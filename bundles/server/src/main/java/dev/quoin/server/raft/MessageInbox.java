@@ -58,19 +58,4 @@ final class MessageInbox {
         }
         return bytes;
     }
-
-    /**
-     * Whether a message has entries for which there is no memory: once accepted, they stay on the heap until a snapshot
-     * covers them. The leader repeats a dropped append, and a dropped proposal times out. Small proposals are never
-     * dropped.
-     */
-    static boolean overloads(Message message, ApplyLoop applyLoop, LogBacklog backlog) {
-        return switch (message.type()) {
-            case APP -> !message.entries().isEmpty() && (applyLoop.full() || backlog.full());
-            case PROP ->
-                backlog.full()
-                        && message.entries().stream().anyMatch(entry -> entry.size() > LogBacklog.SMALL_ENTRY_BYTES);
-            default -> false;
-        };
-    }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.LogPosition;
@@ -11,6 +12,7 @@ import dev.quoin.api.raft.RaftRole;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * each burst of tasks, {@link ReadyHandler} carries out the resulting work.
  */
 public final class RaftLoop {
+
+    /** Large proposals of followers wait while the entries that are not applied yet exceed this size. */
+    private static final long UNAPPLIED_BYTES_MAX = MemberJvm.heapBytes() / 6;
 
     private final Raft raft;
     private final long id;
@@ -34,19 +39,20 @@ public final class RaftLoop {
     private final RaftStatus status;
     private final RaftClock clock;
     private final ReadyHandler readyHandler;
-    private final LogTrimmer trimmer = new LogTrimmer();
+    private final WalSource source;
     private volatile boolean tickQueued;
     private volatile @Nullable RaftListener listener;
     private boolean electsAlone;
 
-    /** The index of the last snapshot that this member saved. */
-    private long savedIndex;
+    /** Whether Raft's executor waits for a replay. The apply thread owns the state machine until then. */
+    private volatile boolean configuring;
 
     public RaftLoop(
             Raft raft,
             LoopSettings settings,
             LogWriter logWriter,
             ApplyLoop applyLoop,
+            WalSource source,
             Transport transport,
             MemberExecutors executors) {
         this.raft = raft;
@@ -55,23 +61,40 @@ public final class RaftLoop {
         this.logWriter = logWriter;
         this.applyLoop = applyLoop;
         this.executor = executors.serial("quoin-raft", this::work);
+        this.source = source;
+        source.afterRead(() -> executor.submit(raft::tellCommit));
         this.inbox = new MessageInbox(executor);
-        this.forwarded = new ForwardedProposals(raft, logWriter.backlog(), settings.electionTicks());
+        this.forwarded = new ForwardedProposals(raft, this::hasRoom, settings.electionTicks());
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
         this.departedLeader = new DepartedLeader(id, settings.electionTicks());
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
-        this.readyHandler = new ReadyHandler(raft, logWriter, applyLoop, transport, executor, status, clock, forwarded);
+        this.readyHandler = new ReadyHandler(
+                raft, logWriter, applyLoop, source.log(), transport, executor, status, clock, forwarded);
         readyHandler.publishStatus();
+    }
+
+    /** Sets the entries that are applied before those that Raft hands out. Called before anything else. */
+    public void replayFirst(LogReplay entries) {
+        configuring = entries.configures();
+        applyLoop.replay(entries, () -> {
+            if (configuring) {
+                configuring = false;
+                readyHandler.start(Objects.requireNonNull(listener, "not started"));
+            }
+        });
     }
 
     /** Starts the three executors. */
     public void start(Applier applier, RaftListener raftListener) {
         listener = raftListener;
         logWriter.start(raftListener);
+        boolean waits = configuring;
         applyLoop.start(applier, raftListener);
-        readyHandler.start(raftListener);
+        if (!waits) {
+            readyHandler.start(raftListener);
+        }
     }
 
     /**
@@ -96,6 +119,7 @@ public final class RaftLoop {
         clock.tick(readyHandler.outstanding(), stall.stalled());
         stepDown.tick(raft);
         forwarded.tick();
+        source.tick(raft);
     }
 
     /**
@@ -156,9 +180,11 @@ public final class RaftLoop {
         executor.submit(() -> raft.readIndex(context));
     }
 
-    /** Queues another member's message; false if it was dropped because a queue or the log is full. */
+    /** Queues another member's message; false if it was dropped because a queue is full. The leader repeats a dropped append. */
     public boolean receive(Message message) {
-        return !MessageInbox.overloads(message, applyLoop, backlog()) && inbox.take(message, this::step);
+        boolean appends =
+                message.type() == MessageType.APP && !message.entries().isEmpty();
+        return !(appends && applyLoop.full()) && inbox.take(message, this::step);
     }
 
     /** Bytes appended to the WAL since it was opened. Any thread. */
@@ -166,8 +192,14 @@ public final class RaftLoop {
         return logWriter.bytesWritten();
     }
 
-    public LogBacklog backlog() {
-        return logWriter.backlog();
+    /** The entries that have left the heap. */
+    public WalSource source() {
+        return source;
+    }
+
+    private boolean hasRoom() {
+        long cached = source.log().bytesBetween(raft.firstIndex() - 1, applyLoop.applied());
+        return raft.logBytes() - cached <= UNAPPLIED_BYTES_MAX;
     }
 
     private void step(Message message) {
@@ -216,23 +248,7 @@ public final class RaftLoop {
 
     /** Applies a committed configuration change, and returns the new configuration. Waits for Raft's thread. */
     public ConfState applyConfChange(ConfChange change) {
-        return executor.ask(() -> changeConfiguration(change));
-    }
-
-    /** Drops the log in memory up to an index. */
-    public void compact(long index) {
-        executor.submit(() -> raft.compact(Math.min(index, raft.applied())));
-    }
-
-    /** Drops the old entries that are not worth their memory beside a store of this size; see {@link LogTrimmer}. */
-    public void trimLog(long storeBytes) {
-        executor.submit(() ->
-                trimmer.trim(raft, Math.min(savedIndex, backlog().resumesAfter(raft.firstIndex())), storeBytes));
-    }
-
-    /** Reports a durable snapshot: the entries up to its index may be dropped whenever the log is too large. */
-    public void snapshotSaved(long index) {
-        executor.submit(() -> savedIndex = Math.min(index, raft.applied()));
+        return configuring ? changeConfiguration(change) : executor.ask(() -> changeConfiguration(change));
     }
 
     /** Runs a task with the state machine on Raft's thread. */
@@ -281,6 +297,7 @@ public final class RaftLoop {
     public boolean close(boolean another) throws IOException {
         boolean applied = applyLoop.close();
         executor.close();
+        source.close();
         logWriter.close(executor.ended(), another ? raft : null);
         return applied && executor.ended();
     }
@@ -301,9 +318,7 @@ public final class RaftLoop {
 
     /** Runs after each burst of tasks on Raft's thread. */
     private void work() {
-        if (raft.logBytes() > backlog().bytesMax()) {
-            raft.compactToSize(savedIndex, backlog().bytesMax());
-        }
+        source.compact(raft, applyLoop.applied());
         readyHandler.work();
     }
 }

@@ -27,6 +27,7 @@ final class ReadyHandler {
     private final Raft raft;
     private final LogWriter logWriter;
     private final ApplyLoop applyLoop;
+    private final CommittedLog committed;
     private final Transport transport;
     private final SerialExecutor executor;
     private final RaftStatus status;
@@ -41,6 +42,7 @@ final class ReadyHandler {
             Raft raft,
             LogWriter logWriter,
             ApplyLoop applyLoop,
+            CommittedLog committed,
             Transport transport,
             SerialExecutor executor,
             RaftStatus status,
@@ -49,6 +51,7 @@ final class ReadyHandler {
         this.raft = raft;
         this.logWriter = logWriter;
         this.applyLoop = applyLoop;
+        this.committed = committed;
         this.transport = transport;
         this.executor = executor;
         this.status = status;
@@ -123,6 +126,7 @@ final class ReadyHandler {
         Snapshot snapshot = ready.snapshot();
         if (snapshot != null) {
             outstanding = true;
+            committed.restartAfter(snapshot.metadata());
             logWriter.installThen(
                     snapshot,
                     unwritten,
@@ -193,6 +197,7 @@ final class ReadyHandler {
         if (entries.isEmpty()) {
             return;
         }
+        committed.add(entries);
         if (status.soleVoter() && executor.quiet() && applyLoop.tryApply(entries)) {
             return;
         }

@@ -6,7 +6,11 @@
  * that no event loop runs consensus code or holds its locks. A single voter has no member to transfer to, so it writes
  * the log and applies small batches on Raft's thread, and answers linearizable reads at once.
  *
- * <p>{@code LogBacklog} holds writes while a slow snapshot keeps the log in memory from being cut.
+ * <h2>Old entries</h2>
+ *
+ * <p>Raft's log on the heap is the unapplied end and a cache. {@code CommittedLog} decides what leaves it, and keeps a
+ * checksum of each block that does. {@code WalSource} reads such blocks back on a fourth thread. At a start,
+ * {@code LogReplay} applies the entries that are too old for the cache without Raft.
  *
  * <h2>Replication and batching</h2>
  *

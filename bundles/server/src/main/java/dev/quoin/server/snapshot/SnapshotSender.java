@@ -33,8 +33,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The state is sent as a bbolt file. If the follower's store has the same format as this one, the store's files and
  * key index are sent instead ({@link StoreStream}), which saves both the export and the import.
- *
- * <p>During a transfer, and for a while after it, the log must keep the entries that follow the snapshot.
  */
 public final class SnapshotSender implements AutoCloseable {
 
@@ -43,19 +41,14 @@ public final class SnapshotSender implements AutoCloseable {
     /** The most concurrent transfers. Each pins a state, and reads all of it. */
     private static final int UNDER_WAY_MAX = 2;
 
-    /** The log is kept for at least this long after a transfer, as in etcd. */
-    private static final long LOG_KEPT_MILLIS = 30_000;
-
     private final PeerTransport transport;
     private final DatabaseImages images;
     private final Supplier<StateStore> store;
     private final StoreFormats formats;
     private final SnapshotTrees trees;
     private final MemberExecutors.Pool pool;
-    private final MemberExecutors.Timer timer;
     private final Set<Long> receivers = new HashSet<>();
     private final TransferPauses pauses;
-    private int keepingLog;
     private @Nullable RaftLoop loop;
     private @Nullable Pinning pinning;
 
@@ -83,18 +76,12 @@ public final class SnapshotSender implements AutoCloseable {
         this.formats = formats;
         this.trees = trees;
         this.pool = executors.pool("quoin-send-snapshot", UNDER_WAY_MAX, UNDER_WAY_MAX);
-        this.timer = executors.timer("quoin-keep-log");
     }
 
     /** Sets the source of the state. Called once, before the executors start. */
     public void connect(RaftLoop raftLoop, Pinning state) {
         loop = raftLoop;
         pinning = state;
-    }
-
-    /** Whether the log must keep its entries for a follower that is sent a snapshot. Any thread. */
-    public synchronized boolean keepsLog() {
-        return keepingLog > 0;
     }
 
     /**
@@ -129,27 +116,15 @@ public final class SnapshotSender implements AutoCloseable {
                         .log("a member cannot catch up until it has received a snapshot");
             }
         }
-        CatchUpWait catchUp = new CatchUpWait(receiver, timer, loop()::inspect, this::letGo);
-        long bytes = received ? store.get().sizeInUse() : 0;
-        timer.after(LOG_KEPT_MILLIS, () -> catchUp.start(bytes));
     }
 
     @Override
     public void close() {
-        timer.close();
         pool.close();
     }
 
     private synchronized boolean begin(long receiver) {
-        if (receivers.size() >= UNDER_WAY_MAX || !pauses.allow(receiver) || !receivers.add(receiver)) {
-            return false;
-        }
-        keepingLog++;
-        return true;
-    }
-
-    private synchronized void letGo() {
-        keepingLog--;
+        return receivers.size() < UNDER_WAY_MAX && pauses.allow(receiver) && receivers.add(receiver);
     }
 
     private void pin(Message message, Optional<String> format) {

@@ -6,12 +6,10 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StateStore.Checkpoint.Watcher;
 import dev.quoin.api.env.ByteSource;
-import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
-import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.gocompat.errors.SafeCaller;
@@ -20,14 +18,14 @@ import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
-import dev.quoin.server.raft.LogBacklog;
+import dev.quoin.server.raft.CommittedLog;
 import dev.quoin.server.raft.LogWriter;
 import dev.quoin.server.raft.RaftLoop;
+import dev.quoin.server.raft.WalSource;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot after so many applied entries or bytes of log, and compacts the log behind it.
+ * Takes a snapshot after so many applied entries or bytes of log, and a checkpoint with some of them. A checkpoint may take minutes,
+ * so it has its own thread, and snapshots go on meanwhile.
  *
  * <p>This order is safe against a crash at any point: sync the store and the {@code .snap} file; write the WAL's
- * snapshot record; write the checkpoint, if one is due; release WAL segments. Segments after the newest checkpoint are
- * kept while the disk has room for them.
+ * snapshot record; write the checkpoint, if one is due; release WAL segments.
  */
-public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
+public final class SnapshotTaker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
     private static final byte[] NO_TREE = {};
@@ -55,10 +53,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final Supplier<MvccStore> keyValues;
     private final Checkpoints checkpoints;
     private final LogWriter log;
-    private final LogBacklog backlog;
+    private final CommittedLog committed;
+    private final LogRelease release;
     private final Consumer<Throwable> failed;
-    private final BooleanSupplier keepsLog;
     private final MemberExecutors.Pool worker;
+    private final MemberExecutors.Pool checkpointWorker;
     private final MemberExecutors.Timer timer;
 
     private final CheckpointRule checkpointRule;
@@ -66,26 +65,33 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final long startCommit;
     private long snapshotIndex;
 
-    /** The log has all entries after this index. Apply thread only. */
-    private long logCompleteFrom;
+    /** What this member had written to its log when the last snapshot began. Apply thread only. */
+    private long logBytesAtSnapshot;
 
-    /** The last applied entry and its configuration. Apply thread only. */
-    private SnapshotMetadata applied;
+    /** The log has all entries after this index. */
+    private volatile long logCompleteFrom;
+
+    /** The last applied entry and its configuration. */
+    private volatile SnapshotMetadata applied;
 
     /** Whether {@link #cutLog()} has asked for a snapshot that has not begun yet. Apply thread only. */
     private boolean cutRequested;
 
     private volatile @Nullable Snapshot latest;
+    private volatile boolean saving;
+
+    /** Set from the pinning of a checkpoint's state on. Until it is cleared, no WAL segment or {@code .snap} file is spare. */
+    private volatile boolean checkpointing;
+
     private volatile boolean closed;
 
-    /** At most one purge waits, so that purges cannot fill the worker's queue during a long checkpoint. */
+    /** At most one purge waits, so that purges cannot fill the worker's queue while the disk is slow. */
     private final AtomicBoolean purgeQueued = new AtomicBoolean();
 
     /**
      * @param start the snapshot that the member started from
      * @param startLogBytes the size of the entries after it
      * @param startCommit the commit index that the member started with
-     * @param keepsLog whether a follower that is sent a snapshot still needs the entries after it
      * @param failed gets the error if a snapshot cannot be made durable, which stops the member
      */
     public SnapshotTaker(
@@ -96,10 +102,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             Supplier<MvccStore> keyValues,
             Checkpoints checkpoints,
             LogWriter log,
+            WalSource readers,
             SnapshotMetadata start,
             long startLogBytes,
             long startCommit,
-            BooleanSupplier keepsLog,
             Consumer<Throwable> failed)
             throws IOException {
         this.settings = settings;
@@ -109,14 +115,19 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.keyValues = keyValues;
         this.checkpoints = checkpoints;
         this.log = log;
-        this.backlog = log.backlog();
-        backlog.startedWith(startLogBytes);
+        this.committed = readers.log();
+        this.release = new LogRelease(
+                log,
+                readers,
+                checkpoints,
+                store,
+                new FreeSpace(dependencies.disk(), settings.directory()),
+                settings.maxWals());
+        this.logBytesAtSnapshot = -startLogBytes;
         this.startCommit = startCommit;
         this.snapshotIndex = start.index();
         this.logCompleteFrom = start.index();
         this.applied = start;
-        this.keepsLog = keepsLog;
-        // The log in memory begins here, so a follower that needs earlier entries is sent a snapshot.
         this.latest = start.index() == 0 ? null : new Snapshot(start, NO_TREE);
         this.failed = failed;
         this.checkpointRule = new CheckpointRule(
@@ -126,22 +137,27 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.checkpointSaver = new CheckpointSaver(
                 checkpoints, checkpointRule, store, log, new FreeSpace(dependencies.disk(), settings.directory()));
         this.worker = dependencies.executors().pool("quoin-snapshot", 1, WAITING_MAX);
+        this.checkpointWorker = dependencies.executors().pool("quoin-checkpoint-writer", 1, 1);
         this.timer = dependencies.executors().timer("quoin-checkpoint");
     }
 
-    /**
-     * The newest snapshot, without data; null before the first. {@link SnapshotSender} sends the current state in its
-     * place.
-     */
-    @Override
+    /** The newest saved snapshot, without data; null before the first. */
     public @Nullable Snapshot latest() {
         return latest;
     }
 
+    /** A snapshot of the applied state for Raft, without data; null before the first entry. {@link SnapshotSender} sends the data. */
+    public @Nullable Snapshot current() {
+        SnapshotMetadata point = applied;
+        return point.index() == 0 ? null : new Snapshot(point, NO_TREE);
+    }
+
     /** Takes a snapshot at the applied index if one is due. The apply thread, between two groups of entries. */
-    public void applied(long index, long term, ConfState confState, RaftLoop loop) {
+    public void applied(long index, long term, ConfState confState) {
         applied = new SnapshotMetadata(confState, index, term);
-        if (backlog.saving() || !due(index)) {
+        boolean mayCheckpoint = !checkpointing;
+        boolean cut = cutRequested && mayCheckpoint;
+        if (saving || index <= snapshotIndex || !(cut || due(index))) {
             return;
         }
         LOG.atInfo()
@@ -149,30 +165,25 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                 .addKeyValue("local-member-snapshot-index", snapshotIndex)
                 .addKeyValue("local-member-snapshot-count", settings.snapshotCount())
                 .log("triggering snapshot");
-        backlog.saving(true);
-        began(index);
+        cutRequested &= !cut;
         SnapshotMetadata snapshot = applied;
-        AtomicReference<ByteSource> json = new AtomicReference<>(tree.get().snapshot());
-        boolean cut = cutRequested;
-        cutRequested = false;
+        ByteSource json = tree.get().snapshot();
         BackendSnapshot pinned;
         try {
-            pinned = cut || checkpointRule.due() ? store.get().pin() : null;
+            pinned =
+                    cut || (mayCheckpoint && checkpointRule.due()) ? store.get().pin() : null;
         } catch (BackendException e) {
+            saving = true;
             failed.accept(e);
             return;
         }
-        worker.execute(() -> SafeCaller.run(
-                () -> {
-                    try (pinned) {
-                        save(snapshot, json, pinned, !store.get().durable(), loop);
-                        if (cut && !keepsLog.getAsBoolean()) {
-                            loop.compact(index);
-                        }
-                        backlog.saving(false);
-                    }
-                },
-                e -> saveFailed(snapshot, e)));
+        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        var unused = outcome.whenComplete((saved, failure) -> {
+            if (failure != null) {
+                saveFailed(snapshot, failure);
+            }
+        });
+        begin(new Job(snapshot, new AtomicReference<>(json), cut, pinned, false, outcome));
     }
 
     /** Asks for a snapshot with a checkpoint, so that no member has to replay the entries before it. The apply thread. */
@@ -181,19 +192,20 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     private boolean due(long index) {
-        boolean logIsLong = index - snapshotIndex > settings.snapshotCount() || backlog.sinceBegun() > intervalBytes();
-        // A snapshot early in a replay would leave the rest of the log in memory, and no longer counted.
-        return index > snapshotIndex && (cutRequested || (logIsLong && index >= startCommit));
+        // During a replay the store is ahead of the applied index, and the log's growth is already counted.
+        return index >= startCommit
+                && (index - snapshotIndex > settings.snapshotCount()
+                        || log.bytesWritten() - logBytesAtSnapshot > intervalBytes());
     }
 
     private long intervalBytes() {
         V2Store v2 = tree.get();
-        return LogBacklog.intervalBytes(store.get().sizeInUse(), v2.bytes() + v2.historyHeapBytes());
+        return SnapshotRule.intervalBytes(store.get().sizeInUse(), v2.bytes() + v2.historyHeapBytes());
     }
 
     private void began(long index) {
         snapshotIndex = index;
-        backlog.begun();
+        logBytesAtSnapshot = log.bytesWritten();
     }
 
     /** Stops the member, unless a newer snapshot from the leader has replaced the store that was being read. */
@@ -201,7 +213,6 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
             LOG.atWarn().setCause(e).log("abandoned a local snapshot: the leader sent a newer one");
-            backlog.saving(false);
         } else {
             failed.accept(e);
         }
@@ -222,22 +233,27 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     /** Continues from an installed snapshot of the leader. The apply thread. */
     public void installed(Snapshot snapshot, RaftLoop loop) throws IOException {
         began(snapshot.index());
-        backlog.saved();
         logCompleteFrom = snapshot.index();
         applied = snapshot.metadata();
         latest = new Snapshot(snapshot.metadata(), NO_TREE);
         checkpointRule.saved(log.bytesWritten());
-        worker.execute(() -> {
-            try {
-                log.release(snapshot.index(), settings.maxWals());
-            } catch (IOException e) {
-                failed.accept(e);
-            }
-        });
+        releaseSoon(snapshot.index());
         purgeSoon();
         if (checkpoints.newest() != snapshot.index()) {
             checkpointSoon(loop);
         }
+    }
+
+    /** Queues the deletion of the WAL's segments before the newest snapshot, for a member without checkpoints. Any thread. */
+    public void releaseLogSoon() {
+        Snapshot newest = latest;
+        if (newest != null && !checkpointing) {
+            releaseSoon(newest.index());
+        }
+    }
+
+    private void releaseSoon(long index) {
+        worker.execute(() -> SafeCaller.run(() -> release.upTo(index), failed::accept));
     }
 
     /** Schedules a checkpoint if the newest one is still etcd's database. Called once, when the member is opened. */
@@ -258,7 +274,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     checkpointSoon(loop);
                 }
             });
-            loop.betweenApplies(() -> beginCheckpoint(loop, !store.get().durable(), outcome));
+            loop.betweenApplies(() -> beginCheckpoint(!store.get().durable(), outcome));
         });
     }
 
@@ -266,7 +282,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     public void purgeSoon() {
         Runnable task = () -> {
             purgeQueued.set(false);
-            purge();
+            if (!checkpointing) {
+                purge();
+            }
         };
         if (purgeQueued.compareAndSet(false, true) && !worker.execute(task)) {
             purgeQueued.set(false);
@@ -287,6 +305,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         closed = true;
         timer.close();
         worker.close();
+        checkpointWorker.close();
     }
 
     /**
@@ -296,24 +315,25 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     public void checkpoint(RaftLoop loop, Watcher watcher) throws BackendException {
         new CheckpointWait(checkpoints, watcher, () -> closed).run(() -> {
             CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-            loop.betweenApplies(() -> beginCheckpoint(loop, true, outcome));
+            loop.betweenApplies(() -> beginCheckpoint(true, outcome));
             return outcome;
         });
     }
 
     /**
      * Begins a checkpoint unless a recent one exists. The apply thread. The outcome is false if the caller must try
-     * again: the log is being replayed, or a snapshot is being saved.
+     * again: the log is being replayed, or a snapshot or a checkpoint is being saved.
      */
-    private void beginCheckpoint(RaftLoop loop, boolean required, CompletableFuture<Boolean> outcome) {
+    private void beginCheckpoint(boolean required, CompletableFuture<Boolean> outcome) {
         SnapshotMetadata point = applied;
+        boolean busy = saving || checkpointing;
         PinnedState state = null;
         try {
-            if (!backlog.saving() && hasYoungCheckpoint()) {
+            if (!busy && hasYoungCheckpoint()) {
                 outcome.complete(true);
                 return;
             }
-            state = backlog.saving() || point.index() == 0 ? null : pin();
+            state = busy || point.index() == 0 ? null : pin();
         } catch (IOException e) {
             outcome.completeExceptionally(e);
             return;
@@ -322,27 +342,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             outcome.complete(false);
             return;
         }
-        backlog.saving(true);
         Snapshot newest = latest;
         boolean named = newest != null && newest.index() == point.index();
-        began(point.index());
-        BackendSnapshot pinned = state.pinned();
-        AtomicReference<ByteSource> json = new AtomicReference<>(state.tree());
-        worker.execute(() -> {
-            SafeCaller.run(
-                    () -> {
-                        try (pinned) {
-                            if (named) {
-                                checkpointSaver.trySave(point.index(), pinned, required);
-                            } else {
-                                save(point, json, pinned, required, loop);
-                            }
-                            outcome.complete(true);
-                        }
-                    },
-                    outcome::completeExceptionally);
-            backlog.saving(false);
-        });
+        begin(new Job(
+                point, new AtomicReference<>(named ? null : state.tree()), false, state.pinned(), required, outcome));
     }
 
     /** Whether a store that is not durable could be rebuilt quickly, from a checkpoint and the log after it. */
@@ -355,46 +358,85 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     /**
-     * @param json the v2 tree; cleared once written, so that a long checkpoint does not keep its old nodes on the
-     *     heap
+     * A snapshot, a checkpoint, or both.
+     *
+     * @param json the v2 tree, or null if the snapshot is saved already. It is cleared once written, so that a long checkpoint
+     *     does not keep its old nodes on the heap
+     * @param cut whether no follower may be sent the entries before the snapshot
+     * @param pinned the state for the checkpoint, or null for none
+     * @param required whether the checkpoint must succeed even for a durable store
      */
-    private void save(
-            SnapshotMetadata snapshot,
-            AtomicReference<ByteSource> json,
+    private record Job(
+            SnapshotMetadata point,
+            AtomicReference<@Nullable ByteSource> json,
+            boolean cut,
             @Nullable BackendSnapshot pinned,
             boolean required,
-            RaftLoop loop)
-            throws IOException {
+            CompletableFuture<Boolean> outcome) {}
+
+    /** The apply thread. */
+    private void begin(Job job) {
+        saving = true;
+        if (job.pinned() != null) {
+            checkpointing = true;
+        }
+        began(job.point().index());
+        worker.execute(() -> {
+            boolean saved = SafeCaller.run(() -> save(job), job.outcome()::completeExceptionally);
+            BackendSnapshot pinned = job.pinned();
+            if (pinned != null && !(saved && checkpointWorker.execute(() -> checkpoint(job, pinned)))) {
+                pinned.close();
+                checkpointing = false;
+            }
+            saving = false;
+        });
+    }
+
+    private void save(Job job) throws IOException {
+        SnapshotMetadata snapshot = job.point();
+        ByteSource json = job.json().getAndSet(null);
+        if (json == null) {
+            return;
+        }
         store.get().commit(Durability.SYNCED);
-        dependencies.snapshots().save(settings.directory().snap(), snapshot, json.getAndSet(StoredBytes.of(NO_TREE)));
+        dependencies.snapshots().save(settings.directory().snap(), snapshot, json);
         ConfState confState = settings.markWithConfState() ? snapshot.confState() : null;
         log.saveMark(new SnapshotMark(snapshot.index(), snapshot.term(), confState));
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
             return;
         }
+        committed.snapshotSaved(snapshot.index(), store.get().sizeInUse());
+        if (job.cut()) {
+            committed.giveUpTo(snapshot.index());
+        }
         latest = new Snapshot(snapshot, NO_TREE);
-        backlog.saved();
         LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot");
-        loop.snapshotSaved(snapshot.index());
-        if (!keepsLog.getAsBoolean()) {
-            long last = Math.min(
-                    snapshot.index(), backlog.lastRead(dependencies.clock().nanos()));
-            loop.compact(Math.min(last, snapshot.index() - settings.catchUpEntries()));
-            loop.inspect(raft -> raft.compactToSize(Math.min(last, raft.applied()), LogBacklog.RETAINED_BYTES));
+        if (!checkpointing) {
+            // A switch may end in an engine that is not durable, and relies on the checkpoint that it began with.
+            // Read before hasRoom(), which sees that engine once the switch has ended.
+            boolean moving = store.get().moving();
+            release.afterSnapshot(snapshot.index(), checkpointSaver.hasRoom(0) || moving);
+            purge();
         }
-        // A switch may end in an engine that is not durable, and relies on the checkpoint that it began with.
-        // Read before hasRoom(), which sees that engine once the switch has ended.
-        boolean moving = store.get().moving();
-        boolean roomy = pinned == null
-                ? checkpointSaver.hasRoom(0)
-                : checkpointSaver.trySave(snapshot.index(), pinned, required);
-        if (roomy || moving) {
-            log.release(Math.min(snapshot.index(), checkpoints.newest()), settings.maxWals());
-        } else if (log.release(snapshot.index(), settings.maxWals()) > 0) {
-            // Older checkpoints are useless without the log after them.
-            checkpoints.deleteBefore(snapshot.index());
-        }
-        purge();
+    }
+
+    private void checkpoint(Job job, BackendSnapshot pinned) {
+        long index = job.point().index();
+        boolean saved = SafeCaller.run(
+                () -> {
+                    try (pinned) {
+                        if (index < logCompleteFrom) {
+                            return;
+                        }
+                        boolean moving = store.get().moving();
+                        boolean required = job.required() || !store.get().durable();
+                        release.afterSnapshot(index, checkpointSaver.trySave(index, pinned, required) || moving);
+                    }
+                    purge();
+                },
+                job.outcome()::completeExceptionally);
+        checkpointing = false;
+        job.outcome().complete(saved);
     }
 }

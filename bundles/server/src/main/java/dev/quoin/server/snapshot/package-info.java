@@ -40,9 +40,7 @@
  * beside the open one, and the marker is switched. Reads in progress end on the old state, and watchers continue on the
  * new one. A crash leaves the old state, or what the next start needs for the new.
  *
- * <p>The leader keeps the entries after the snapshot for 30 s after the transfer, and then until the follower has
- * caught up, for at most 5 s for each 16 MiB of the store. They may take a sixth of its heap; a follower that falls
- * further behind gets another snapshot.
+ * <p>The leader keeps the entries after the snapshot in its WAL until the follower has caught up ({@code CommittedLog}).
  */
 @NullMarked
 package dev.quoin.server.snapshot;

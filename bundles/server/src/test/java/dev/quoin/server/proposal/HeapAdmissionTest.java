@@ -23,7 +23,6 @@ import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.raft.LogBacklog;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.io.IOException;
 import java.time.Duration;
@@ -133,44 +132,6 @@ class HeapAdmissionTest {
         proposeV2("PUT", "/1" + ("/" + "x".repeat(100)).repeat(900));
         assertThat(failures).containsExactly(NO_SPACE);
         assertThat(scripted.proposed()).isEmpty();
-    }
-
-    @Test
-    void writesWaitForASnapshotWhileTheLogIsFullAndDeletesDoNot() throws Exception {
-        LogBacklog backlog = scripted.loop.backlog();
-        backlog.startedWith(Runtime.getRuntime().maxMemory());
-        assertThat(backlog.full())
-                .as("nothing is being saved, so nothing would make room")
-                .isFalse();
-        backlog.begun();
-        backlog.saving(true);
-        grant(1);
-        clock.pass(Duration.ofNanos(ProposalScheduler.SNAPSHOT_WAIT_NANOS_MAX + 1));
-        grant(2);
-        propose(entry -> entry.getLeaseRevokeBuilder().setID(1));
-        proposals.expire();
-        assertThat(failures).containsExactly(EtcdError.TOO_MANY_REQUESTS.text());
-        assertThat(scripted.proposed()).singleElement().matches(InternalRaftRequest::hasLeaseRevoke);
-        backlog.saved();
-        proposals.expire();
-        proposals.expire();
-        assertThat(scripted.proposed()).hasSize(2).last().matches(InternalRaftRequest::hasAuthRoleGrantPermission);
-    }
-
-    @Test
-    void theWritesThatWaitedForASnapshotAreProposedAFewAtATime() throws Exception {
-        LogBacklog backlog = scripted.loop.backlog();
-        backlog.startedWith(Runtime.getRuntime().maxMemory());
-        backlog.saving(true);
-        ByteString value = ByteString.copyFrom(new byte[(int) (ProposalScheduler.RESUMED_BYTES_MAX / 16)]);
-        for (int i = 0; i < 20; i++) {
-            propose(entry -> entry.getPutBuilder().setValue(value));
-        }
-        backlog.saving(false);
-        proposals.expire();
-        assertThat(scripted.proposed()).hasSize(16);
-        proposals.expire();
-        assertThat(scripted.proposed()).hasSize(20);
     }
 
     /** Each value counts 2 MiB. */

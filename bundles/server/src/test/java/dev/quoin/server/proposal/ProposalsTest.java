@@ -24,7 +24,6 @@ import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.raft.LogBacklog;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -200,29 +199,6 @@ class ProposalsTest {
         assertThat(scripted.proposed()).isEmpty();
         applied.reached(1);
         assertThat(scripted.proposed()).hasSize(ProposalScheduler.DELAYED_MAX);
-    }
-
-    @Test
-    void letsAWriteWaitForASlowSnapshotAndThenGivesItAllItsTime() throws Exception {
-        LogBacklog backlog = scripted.loop.backlog();
-        backlog.startedWith(Long.MAX_VALUE / 2);
-        backlog.saving(true);
-        proposals.admitBy(new Proposals.Admission() {
-            @Override
-            public long reserve(InternalRaftRequest request, Proposals.Completion completion) {
-                return 1;
-            }
-        });
-        RecordedReply<PutResponse> answer = put("v");
-        clock.pass(Duration.ofNanos(ProposalScheduler.SNAPSHOT_WAIT_NANOS_MAX));
-        proposals.expire();
-        assertThat(scripted.proposed()).isEmpty();
-
-        backlog.saving(false);
-        proposals.expire();
-        assertThat(scripted.proposed()).hasSize(1);
-        proposals.expire();
-        assertThat(answer.answered()).isFalse();
     }
 
     @Test

@@ -41,7 +41,7 @@ class ApplyLoopTest {
     void isFullOfSmallGroups() throws Exception {
         importASnapshot();
         for (int i = 1; i < ApplyLoop.WAITING_MAX; i++) {
-            loop.submit(List.of());
+            loop.submit(List.of(Entry.empty(1, i)));
         }
         assertThat(loop.full()).isTrue();
         finish();

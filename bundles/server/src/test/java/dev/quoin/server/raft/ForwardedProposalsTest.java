@@ -17,8 +17,8 @@ class ForwardedProposalsTest {
     private static final int ELECTION_TICKS = 50;
 
     private final ScriptedRaft raft = new ScriptedRaft();
-    private final LogBacklog backlog = new LogBacklog(() -> 0, 6_000);
-    private final ForwardedProposals forwarded = new ForwardedProposals(raft, backlog, ELECTION_TICKS);
+    private boolean hasRoom = true;
+    private final ForwardedProposals forwarded = new ForwardedProposals(raft, () -> hasRoom, ELECTION_TICKS);
 
     @Test
     void whatComesDuringALeadershipTransferIsProposedAfterItInOrder() {
@@ -57,19 +57,16 @@ class ForwardedProposalsTest {
     }
 
     @Test
-    void largeOnesWaitWhileTheLogIsTooLargeButForOneThatBeginsTheSnapshot() {
-        String large = "l".repeat(LogBacklog.SMALL_ENTRY_BYTES + 1);
-        raft.logBytes = backlog.bytesMax() + 1;
-        forwarded.step(proposal(large));
+    void largeOnesWaitWhileTooMuchIsUnapplied() {
+        String large = "l".repeat(ForwardedProposals.SMALL_ENTRY_BYTES + 1);
+        hasRoom = false;
         forwarded.step(proposal(large));
         forwarded.step(proposal("small"));
-        assertThat(proposed()).containsExactly(large, "small");
-        backlog.saving(true);
         forwarded.tick();
-        assertThat(proposed()).hasSize(2);
-        raft.logBytes = 0;
+        assertThat(proposed()).containsExactly("small");
+        hasRoom = true;
         forwarded.tick();
-        assertThat(proposed()).containsExactly(large, "small", large);
+        assertThat(proposed()).containsExactly("small", large);
     }
 
     @Test

@@ -51,18 +51,6 @@ class MessageInboxTest {
         assertThat(taken(append(MEBIBYTES_MAX + 1), 2)).isEqualTo(1);
     }
 
-    @Test
-    void aSmallForwardedProposalPassesWhileTheLogIsFull() {
-        LogBacklog full = new LogBacklog(() -> 1 << 20, 6);
-        full.saving(true);
-        Entry delete = new Entry(EntryType.NORMAL, 0, 0, new byte[100]);
-        for (Entry entry : List.of(delete, MEBIBYTE)) {
-            Message proposal =
-                    Message.builder(MessageType.PROP).entries(List.of(entry)).build();
-            assertThat(MessageInbox.overloads(proposal, null, full)).isEqualTo(entry.size() >= 1 << 20);
-        }
-    }
-
     /** How many of so many equal messages are taken. */
     private int taken(Message message, int count) {
         int taken = 0;

@@ -15,6 +15,7 @@ import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.fixture.ForgetfulLog;
 import dev.quoin.server.fixture.NobodyListens;
+import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.fixture.ScriptedRaft;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,13 @@ class StalledLogTest {
     private final ThreadExecutors executors = new ThreadExecutors();
     private final LogWriter log = new LogWriter(new SlowLog(), snapshot -> {}, stall, false, executors);
     private final RaftLoop loop = new RaftLoop(
-            raft, new LoopSettings(1, 10, true, true), log, new ApplyLoop(executors), sent::addAll, executors);
+            raft,
+            new LoopSettings(1, 10, true, true),
+            log,
+            new ApplyLoop(executors),
+            ScriptedLoop.withoutWal(executors),
+            sent::addAll,
+            executors);
 
     /** A log that waits for the test. */
     private final class SlowLog extends ForgetfulLog {

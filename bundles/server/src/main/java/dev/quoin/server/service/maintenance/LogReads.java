@@ -3,7 +3,6 @@ package dev.quoin.server.service.maintenance;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.Raft;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
@@ -20,11 +19,12 @@ import dev.quoin.server.apply.ArchivedEntries;
 import dev.quoin.server.proposal.ReadIndexes;
 import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.raft.RaftLoop;
+import dev.quoin.server.raft.WalSource.Slice;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Serves a continuous backup from the entries that Raft has in memory. Nothing is copied or queued for a reader. */
+/** Serves a continuous backup from the log, on the heap or in the WAL. Nothing is copied or queued for a reader. */
 public final class LogReads {
 
     private static final int ENTRIES_MAX = 8_192;
@@ -40,14 +40,6 @@ public final class LogReads {
     private final Clock clock;
 
     public record State(AppliedIndex applied, AppliedHashes hashes, ApplyTimes times, AuthStore auth) {}
-
-    /**
-     * A part of the log.
-     *
-     * @param term that of the entry {@code after}; 0 if the log begins later
-     * @param entries from that entry on, or from the next if the log begins there
-     */
-    private record Slice(long after, long term, List<Entry> entries) {}
 
     public LogReads(
             State state,
@@ -81,35 +73,26 @@ public final class LogReads {
         long applied = state.applied().get();
         long after = request.hasAfter() ? request.getAfter().getIndex() : applied;
         loop.inspect(raft -> {
-            Slice slice = slice(raft, after, applied);
-            workers.read(reply, () -> respond(request, slice, applied, currentAt));
+            Supplier<Slice> slice = after > Math.min(applied, raft.lastIndex())
+                    ? () -> Slice.GONE
+                    : loop.source().slice(raft, after, Math.min(applied, after + ENTRIES_MAX));
+            workers.read(reply, () -> respond(request, after, slice.get(), applied, currentAt));
         });
     }
 
-    /** Runs on Raft's thread. */
-    private static Slice slice(Raft raft, long after, long applied) {
-        long last = Math.min(applied, raft.lastIndex());
-        if (after < raft.firstIndex() - 1 || after > last) {
-            return new Slice(after, 0, List.of());
-        }
-        long from = Math.max(after, raft.firstIndex());
-        long to = Math.min(last, after + ENTRIES_MAX) + 1;
-        return new Slice(after, raft.termAt(after), from < to ? List.copyOf(raft.entries(from, to)) : List.of());
-    }
-
-    private ReadLogResponse respond(ReadLogRequest request, Slice slice, long applied, long currentAt)
+    private ReadLogResponse respond(ReadLogRequest request, long after, Slice slice, long applied, long currentAt)
             throws IOException {
         ReadLogResponse.Builder response =
                 ReadLogResponse.newBuilder().setHeader(header.get()).setAppliedIndex(applied);
         List<Entry> entries = slice.entries();
-        LogPoint.Builder start = LogPoint.newBuilder().setIndex(slice.after()).setTerm(slice.term());
-        boolean held = !entries.isEmpty() && entries.get(0).index() == slice.after();
+        LogPoint.Builder start = LogPoint.newBuilder().setIndex(after).setTerm(slice.term());
+        boolean held = !entries.isEmpty() && entries.get(0).index() == after;
         if (held) {
             start.setRequestId(ArchivedEntries.requestId(entries.get(0)));
             entries = entries.subList(1, entries.size());
         }
         LogPoint known = request.getAfter();
-        if (slice.after() > applied
+        if (after > applied
                 || known.getTerm() > response.getHeader().getRaftTerm()
                 || differ(known, start.build(), held)) {
             return response.setState(ReadLogResponse.State.DIVERGED).build();
@@ -118,7 +101,7 @@ public final class LogReads {
             return response.setState(ReadLogResponse.State.COMPACTED).build();
         }
         if (request.hasAfter()) {
-            loop.backlog().readAfter(slice.after(), clock.nanos());
+            loop.source().log().holdForBackup(after);
         }
         LogBatch batch = batch(start.build(), entries);
         return response.setBatch(batch)
