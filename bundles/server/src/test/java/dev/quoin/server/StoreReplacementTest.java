@@ -19,6 +19,7 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.fixture.FlippedBits;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.LogRecord;
+import dev.quoin.server.fixture.StallingDisk;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.snapshot.BboltImages;
@@ -108,6 +109,23 @@ final class StoreReplacementTest {
                 .hasMessageContaining("cannot rebuild the backend");
         disk.flipBit(segment, early.end() - 1L, 0);
         assertWhole(disk, whole.failing(null));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"%016x.snap.db, 1000, true", "%016x.snap.db, 100, false", "%016x.checkpoint, 100, true"})
+    void anOutdatedStoreGoesFirstOnlyWhereTheLeadersSnapshotNeedsItsRoom(
+            String source, long freeMebibytes, boolean stays) throws Exception {
+        try (DiskFile target = disk.create(SNAP.resolve(source.formatted(snapshotIndex)))) {
+            new BboltImages(disk).prepare(whole.open(SNAP).pin()).writeTo(target.appender(), bytes -> {});
+        }
+        StallingDisk small = new StallingDisk(disk);
+        small.usableBytes(freeMebibytes << 20);
+        KeptBackend outdated = new KeptBackend();
+        outdated.failOneActivation();
+        assertThatThrownBy(() -> OpenedDirectory.open(small, outdated, SETTINGS))
+                .hasStackTraceContaining("injected");
+        assertThat(outdated.exists(SNAP)).isEqualTo(stays);
+        assertWhole(small, outdated);
     }
 
     @ParameterizedTest

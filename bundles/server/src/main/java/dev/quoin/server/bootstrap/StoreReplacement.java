@@ -105,6 +105,12 @@ final class StoreReplacement {
                 ? dependencies.images().read(plan.file())
                 : dependencies.images().readVerified(plan.file())) {
             accept(plan, image);
+            if (plan.source() == Source.RECEIVED_SNAPSHOT && !received.hasRoomToInstall(plan.index())) {
+                // The log continues only the received database, and every start begins with it until it is installed.
+                LOG.warn("deleting the outdated backend to make room for the leader's snapshot");
+                checkpoints.deleteBefore(plan.index());
+                dependencies.backend().discard(directory.snap());
+            }
             StateStore next = dependencies.backend().openNext(directory.snap());
             return SafeCaller.closeOnFailure(next, () -> {
                 if (plan.source() == Source.ETCD_DATABASE) {

@@ -10,6 +10,7 @@ import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.FreeSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -95,6 +96,12 @@ public final class ReceivedDatabases {
         try (DiskFile file = disk.openReadOnly(database)) {
             return ENGINE_OVERHEAD * file.size();
         }
+    }
+
+    /** Whether the disk has room to install a database beside all that it holds. */
+    public boolean hasRoomToInstall(long index) throws IOException {
+        return new FreeSpace(disk, directory).getAsLong() - bytesToInstall(location(index))
+                >= CheckpointSaver.SPARE_BYTES;
     }
 
     /** Deletes a complete database that is not going to be accepted. */
