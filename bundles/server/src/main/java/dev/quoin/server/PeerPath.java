@@ -157,7 +157,8 @@ final class PeerPath implements AutoCloseable {
                 checkpoints,
                 state::store,
                 new FreeSpace(dependencies.disk(), options.directory()),
-                () -> state.applied().get() >= consensus.loop().committed() && !damaged.getAsBoolean());
+                () -> state.applied().get() >= consensus.loop().committed() && !damaged.getAsBoolean(),
+                consensus.snapshots()::releaseLogSoon);
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
         receiver = new SnapshotReceiver(
                 databases, spare, trees, state.checks(), consensus.loop(), dependencies.executors(), fatal);

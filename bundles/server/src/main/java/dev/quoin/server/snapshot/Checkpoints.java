@@ -234,7 +234,7 @@ public final class Checkpoints {
      * Deletes all checkpoints, and makes the one that is being written fail.
      *
      * @param spare whether the member can do without them. Whoever comes to need one after this was asked finds none.
-     * @return whether a checkpoint was deleted
+     * @return the answer of {@code spare}
      */
     boolean giveUp(BooleanSupplier spare) throws IOException {
         List<Long> all;
@@ -250,9 +250,13 @@ public final class Checkpoints {
             }
         }
         for (long index : all) {
+            LOG.atWarn()
+                    .addKeyValue("index", index)
+                    .log("deleting the checkpoint to make room for the leader's snapshot; until there is a new one, a"
+                            + " lost backend needs a peer or a backup");
             disk.discard(unfinished(index));
         }
-        return !all.isEmpty();
+        return true;
     }
 
     /** Deletes the checkpoints before an index, for which the WAL must have a snapshot record. */

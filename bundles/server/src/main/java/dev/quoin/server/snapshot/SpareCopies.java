@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the checkpoints when an incoming snapshot needs their disk space, unless the member needs them to start. Any
- * thread that may wait for the disk.
+ * Deletes the checkpoints, and the WAL that is kept for them, when an incoming snapshot needs their disk space, unless
+ * the member needs them to start. Any thread that may wait for the disk.
  */
 public final class SpareCopies {
 
@@ -21,13 +21,20 @@ public final class SpareCopies {
     private final Supplier<StateStore> store;
     private final LongSupplier freeBytes;
     private final BooleanSupplier storeIsWhole;
+    private final Runnable releaseLog;
 
     /**
      * @param storeIsWhole whether the store has all committed entries and no known damage. One that is being rebuilt
      *     from a checkpoint may still be behind the newest snapshot, and a start would rebuild it again.
+     * @param releaseLog releases the WAL up to the newest snapshot
      */
     public SpareCopies(
-            Checkpoints checkpoints, Supplier<StateStore> store, LongSupplier freeBytes, BooleanSupplier storeIsWhole) {
+            Checkpoints checkpoints,
+            Supplier<StateStore> store,
+            LongSupplier freeBytes,
+            BooleanSupplier storeIsWhole,
+            Runnable releaseLog) {
+        this.releaseLog = releaseLog;
         this.checkpoints = checkpoints;
         this.store = store;
         this.freeBytes = freeBytes;
@@ -43,8 +50,7 @@ public final class SpareCopies {
             store.get().commit(Durability.SYNCED);
             // A switch may end in an engine that is not durable, so it is asked for first.
             if (checkpoints.giveUp(() -> !store.get().moving() && store.get().durable())) {
-                LOG.warn("deleted the checkpoint to make room for the leader's snapshot; until there is a new one, a"
-                        + " lost backend needs a peer or a backup");
+                releaseLog.run();
             }
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to make room for the leader's snapshot");

@@ -38,7 +38,8 @@
  * starts at once. Otherwise it sends a bbolt file, which the follower verifies before Raft hears of it. The database,
  * the {@code .snap} file, the WAL record and the hard state become durable in this order; the new store is then filled
  * beside the open one, and the marker is switched. Reads in progress end on the old state, and watchers continue on the
- * new one. A crash leaves the old state, or what the next start needs for the new.
+ * new one. A crash leaves the old state, or what the next start needs for the new. {@code SpareCopies} makes room for the
+ * transfer on a full disk, and {@code TransferPauses} delays the next one after a failure.
  *
  * <p>The leader keeps the entries after the snapshot in its WAL until the follower has caught up ({@code CommittedLog}).
  */

@@ -35,7 +35,9 @@ class SpareCopiesTest {
     private final MapStore store = new MapStore();
     private long free = CheckpointSaver.SPARE_BYTES;
     private boolean whole = true;
-    private final SpareCopies spare = new SpareCopies(checkpoints, () -> store, () -> free, () -> whole);
+    private boolean logReleased;
+    private final SpareCopies spare =
+            new SpareCopies(checkpoints, () -> store, () -> free, () -> whole, () -> logReleased = true);
 
     @BeforeEach
     void writeCheckpoint() throws IOException {
@@ -47,8 +49,10 @@ class SpareCopiesTest {
     void theCheckpointGoesOnlyWhenItsRoomIsNeeded() throws IOException {
         spare.makeRoom(0);
         assertThat(checkpoints.indexes()).containsExactly(7L);
+        assertThat(logReleased).isFalse();
         spare.makeRoom(1);
         assertThat(disk.list(HERE.snap())).isEmpty();
+        assertThat(logReleased).isTrue();
     }
 
     @Test
@@ -94,6 +98,7 @@ class SpareCopiesTest {
 
     private void assertKept() throws IOException {
         spare.makeRoom(MIB);
+        assertThat(logReleased).isFalse();
         assertThat(checkpoints.indexes()).containsExactly(7L);
     }
 }
