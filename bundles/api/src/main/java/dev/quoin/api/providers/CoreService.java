@@ -1,0 +1,56 @@
+package dev.quoin.api.providers;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A service that the member is built from, and that another bundle can wrap or replace. Later releases may add constants. */
+public enum CoreService {
+    /** The file system. */
+    DISK("disk", "env", "Disk"),
+    /** The write-ahead log. */
+    WAL("WAL", "wal", "WriteAheadLogs"),
+    /** The {@code .snap} files. */
+    SNAPSHOT_FILES("snapshot files", "snapshot", "SnapshotFiles"),
+    /** The bbolt files of checkpoints and backups. */
+    DATABASE_IMAGES("database images", "snapshot", "DatabaseImages"),
+    /** The consensus algorithm. */
+    RAFT("Raft", "raft", "Rafts"),
+    /** The keys, their revisions, watches and leases. */
+    MVCC("MVCC", "mvcc", "MvccStores"),
+    /** The v2 tree, which also holds the membership. */
+    V2_STORE("v2 store", "v2store", "V2Stores"),
+    /** The users, roles and tokens. */
+    AUTH("authentication", "auth", "AuthStores"),
+    /** The connections to other members. */
+    PEER_TRANSPORT("peer transport", "peer", "PeerTransports");
+
+    private final String label;
+    private final String type;
+    private final String ownBundle;
+
+    CoreService(String label, String area, String simpleName) {
+        this.label = label;
+        this.type = "dev.quoin.api." + area + "." + simpleName;
+        this.ownBundle = "dev.quoin." + area;
+    }
+
+    /** Returns the service whose interface has this name, if it is a core service. */
+    public static Optional<CoreService> ofType(String type) {
+        return Stream.of(values()).filter(service -> service.type.equals(type)).findFirst();
+    }
+
+    /** Returns the service's name for people, such as "WAL". */
+    public String label() {
+        return label;
+    }
+
+    /** Returns the name of the service's interface. */
+    public String type() {
+        return type;
+    }
+
+    /** Returns the symbolic name of Quoin's own provider. */
+    public String ownBundle() {
+        return ownBundle;
+    }
+}

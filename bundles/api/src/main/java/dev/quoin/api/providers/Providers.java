@@ -1,0 +1,26 @@
+package dev.quoin.api.providers;
+
+import java.util.List;
+import java.util.Set;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The service that tells which bundles provide the member's core services. It is registered while the bundle
+ * {@code server} runs, even if the member does not. It is thread-safe, and does not block.
+ *
+ * <p>The member uses the provider with the highest {@code service.ranking}. Among equal rankings Quoin's own comes
+ * first, and the others follow in the order of their bundles' names. A bundle whose provider has a positive ranking
+ * finds only the providers that come after it, so a wrapper needs no more than a plain reference to its own service.
+ */
+@ProviderType
+public interface Providers {
+
+    /** Returns all providers, ordered by their service, and for each service with the best one first. */
+    List<Provider> list();
+
+    /** Returns the symbolic names of the third parties' bundles without which the member does not open its data. */
+    Set<String> required();
+
+    /** Returns false from the arrival or departure of a provider until all components are bound to the best ones. */
+    boolean isSettled();
+}
