@@ -11,6 +11,7 @@ import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.work.AddedBundles;
 import dev.quoin.operations.work.LocalTrial;
+import dev.quoin.operations.work.OpenDeployment;
 import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.UpdateCheck;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -42,7 +44,8 @@ record BundleJars(
         Components components,
         MemberTracker tracker,
         UpdateCheck check,
-        LocalTrial trial)
+        LocalTrial trial,
+        OpenDeployment deployment)
         implements ManagedBundles, GuardedChanges {
     @Override
     public boolean hosted() {
@@ -84,7 +87,15 @@ record BundleJars(
     public ManagedBundles withStepTimeout(Duration stepTimeout) {
         BundleOperations deployed = operations().with(new OperationPolicy(stepTimeout, true));
         return new BundleJars(
-                bundles, added, overrides, new AtomicReference<>(deployed), components, tracker, check, trial);
+                bundles,
+                added,
+                overrides,
+                new AtomicReference<>(deployed),
+                components,
+                tracker,
+                check,
+                trial,
+                deployment);
     }
 
     @Override
@@ -146,6 +157,7 @@ record BundleJars(
         }
         List<String> engines = engine.isEmpty() ? List.of(tracker.engine()) : List.of(tracker.engine(), engine);
         Map<Path, Optional<Path>> sources = new HashMap<>();
+        Set<String> removed = new TreeSet<>();
         for (Map.Entry<String, Optional<Path>> jar : jars.entrySet()) {
             String name = jar.getKey();
             Bundle own = named(name)
@@ -158,6 +170,9 @@ record BundleJars(
                     || dependents(name).noneMatch(bundle -> BundleDependencies.mayOfferEngine(bundle, engines))) {
                 sources.put(added.place(name), jar.getValue());
                 sources.put(overrides.placeOfAdded(name), Optional.empty());
+                if (jar.getValue().isEmpty()) {
+                    removed.add(name);
+                }
             }
         }
         FallbackJars fallback = new FallbackJars(added.dataDirectory());
@@ -169,5 +184,6 @@ record BundleJars(
                     "Check free space and write permission.",
                     e);
         }
+        deployment.set(jars.values().stream().flatMap(Optional::stream).collect(Collectors.toSet()), removed);
     }
 }

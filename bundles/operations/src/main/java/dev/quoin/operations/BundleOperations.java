@@ -7,9 +7,11 @@ import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.providers.Provider;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.status.StatusProblems;
 import dev.quoin.api.trial.CallCounter;
+import dev.quoin.operations.admin.ProviderList;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -34,7 +36,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 /** Answers queries about bundles, and runs operations on them on one thread. */
-final class BundleOperations implements Operations, StatusProblems {
+final class BundleOperations implements Operations, StatusProblems, ProviderList {
     record Tools(
             BundleContext context,
             InstalledBundles bundles,
@@ -91,6 +93,11 @@ final class BundleOperations implements Operations, StatusProblems {
     @Override
     public List<FilterState> filters() {
         return tools.tracker.filters();
+    }
+
+    @Override
+    public List<Provider> providers() {
+        return tools.bundles.providers().list();
     }
 
     /** Adds to the result of a stop or an uninstall that the member requires the bundle's filter. */
@@ -188,7 +195,7 @@ final class BundleOperations implements Operations, StatusProblems {
         return tools.thread.begin(
                 named("uninstall", target),
                 policy,
-                operation -> orRequired(InstalledBundles.name(target), tools.uninstaller.uninstall(target)));
+                operation -> orRequired(InstalledBundles.name(target), tools.uninstaller.uninstall(operation, target)));
     }
 
     @Override

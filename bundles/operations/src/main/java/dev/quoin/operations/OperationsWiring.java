@@ -2,6 +2,7 @@ package dev.quoin.operations;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.server.Member;
 import dev.quoin.operations.admin.AdminSocket;
 import dev.quoin.operations.bundles.BundleDependencies;
@@ -21,11 +22,13 @@ import dev.quoin.operations.work.Deadlines;
 import dev.quoin.operations.work.Launcher;
 import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.MemberHold;
+import dev.quoin.operations.work.OpenDeployment;
 import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.PluginThreads;
 import dev.quoin.operations.work.Ports;
+import dev.quoin.operations.work.ProviderTrial;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
@@ -127,8 +130,19 @@ final class OperationsWiring implements AutoCloseable {
                 bundles, components, bundle -> overrides.of(bundle).isPresent(), added::contains, failedComponents);
         BundleDependencies needs = new BundleDependencies(bundles, components);
         startStop = new StartStop(context, states, missing, hold, readiness, check);
-        BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
-                context, overrides, needs, check, missing, hold, readiness, launcher, thread, tracker::engine));
+        OpenDeployment deployment = new OpenDeployment(context);
+        BundleUpdate.Tools tools = new BundleUpdate.Tools(
+                context,
+                overrides,
+                needs,
+                check,
+                missing,
+                hold,
+                readiness,
+                launcher,
+                thread,
+                tracker::engine,
+                deployment);
         operations = new BundleOperations(
                 new BundleOperations.Tools(
                         context,
@@ -140,19 +154,30 @@ final class OperationsWiring implements AutoCloseable {
                         tracker,
                         new BackendMigrations(tracker, bundles::has),
                         startStop,
-                        replacement,
-                        new BundleInstall(context, bundles, components, added, overrides, check),
-                        new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
+                        new BundleUpdate(tools),
+                        new BundleInstall(
+                                context, bundles, components, added, overrides, check, new ProviderTrial(tools)),
+                        new BundleUninstall(
+                                needs, added, overrides, missing, readiness, tracker::engine, new ProviderTrial(tools)),
                         thread),
                 config,
                 OperationPolicy.LOCAL);
         jars = new BundleJars(
-                bundles, added, overrides, new AtomicReference<>(operations), components, tracker, check, trial);
+                bundles,
+                added,
+                overrides,
+                new AtomicReference<>(operations),
+                components,
+                tracker,
+                check,
+                trial,
+                deployment);
         socketDirectory = Path.of(directory(config));
         socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = reason -> {
-            missing.failureIsPrivate(hasThirdPartyEngine());
+            missing.failureIsPrivate(
+                    hasThirdPartyEngine() || !bundles.providers().thirdParties().isEmpty());
             readiness.failed(reason);
         };
         failures = context.registerService(
@@ -264,6 +289,7 @@ final class OperationsWiring implements AutoCloseable {
 
     private void changed(BundleEvent event) {
         if (!InstalledBundles.isOurs(event.getBundle())
+                && !CoreService.mayBeProvidedBy(event.getBundle().getHeaders("")::get)
                 && Components.offers(event.getBundle()).stream()
                         .noneMatch(type -> type.startsWith(InstalledBundles.PREFIX))) {
             return;

@@ -29,6 +29,8 @@ import dev.quoin.server.access.login.Authenticators;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.providers.FrameworkProviders;
+import dev.quoin.server.providers.ProviderGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +50,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /**
  * Active while all services that a member needs are registered. The bundle {@code operations}, also of an earlier release, stops
- * the member by disabling the component of this name.
+ * the member by disabling the component of this name. {@link ProvidersComponent} restarts it when a core service has a better provider.
  */
 @Component(
         name = "dev.quoin.server.AssembledParts",
@@ -59,10 +61,12 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
     private final FilterChain filters;
     private final Authenticators authenticators;
     private final MemberDependencies dependencies;
+    private final ProviderGuard guard;
 
     @Activate
     public DependenciesComponent(
             BundleContext context,
+            @Reference ProvidersComponent providers,
             @Reference Rafts rafts,
             @Reference WriteAheadLogs logs,
             @Reference SnapshotFiles snapshots,
@@ -82,28 +86,30 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     LogReaders logReaders) {
-        StartConditions conditions = StartConditions.of(context);
+        StartConditions conditions = StartConditions.of(context, providers.all().guard());
         BooleanSupplier started = () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED);
         filters = FilterChain.inFramework(
                 new FrameworkBundles(context, RequestFilter.class, started), new ThreadExecutors(), meters);
         FrameworkBundles bundles = new FrameworkBundles(context, Authenticator.class, started);
         authenticators = new Authenticators(new ThreadExecutors(), bundles);
+        FrameworkProviders core = providers.all();
+        guard = core.guard();
         dependencies = new MemberDependencies(
-                rafts,
-                logs,
+                core.fence(Rafts.class, rafts),
+                core.fence(WriteAheadLogs.class, logs),
                 logReaders,
-                snapshots,
-                images,
+                core.fence(SnapshotFiles.class, snapshots),
+                core.fence(DatabaseImages.class, images),
                 backend,
-                keyValues,
-                v2stores,
-                disk,
+                core.fence(MvccStores.class, keyValues),
+                core.fence(V2Stores.class, v2stores),
+                core.fence(Disk.class, disk),
                 clock,
                 meters,
-                peers,
+                peers == null ? null : core.fence(PeerTransports.class, peers),
                 new ThreadExecutors(),
                 new Random(),
-                auth,
+                auth == null ? null : core.fence(AuthStores.class, auth),
                 discovery,
                 filters,
                 authenticators);
@@ -184,6 +190,10 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
     @Override
     public CompletableFuture<Optional<String>> check(String method, Message request, String user) {
         return filters.checkSample(method, request, user);
+    }
+
+    ProviderGuard guard() {
+        return guard;
     }
 
     MemberDependencies all() {

@@ -46,7 +46,7 @@ public final class MemberComponent {
                 MemberOptions.of(config),
                 dependencies.all(),
                 new FrameworkNotifier(context),
-                StartConditions.of(context));
+                StartConditions.of(context, dependencies.guard()));
         service = new MemberService(
                 context, bundle -> new BundleMember(supervisor, filters, () -> warningUnaryMillis, bundle));
         supervisor.start(service.ready());

@@ -5,6 +5,7 @@ import dev.quoin.api.server.Ready;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.admission.ObsoleteData;
+import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.ListedPlace;
@@ -12,6 +13,7 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.ProbeHandler;
 import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.providers.ProviderRun;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -179,7 +181,7 @@ final class MemberSupervisor {
             current = run;
         }
         run.step("waiting for all bundles to start");
-        if (!conditions.await(ServiceRoles.BUNDLES_STARTED, () -> run.is(State.STARTING)) || !awaitDirectory(run)) {
+        if (!run.awaitProviders() || !awaitDirectory(run)) {
             return;
         }
         EtcdServer opened;
@@ -199,7 +201,7 @@ final class MemberSupervisor {
         notifier.opened();
         run.step("waiting for the ports to open");
         if (!conditions.await(ServiceRoles.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
-            stop(opened, NextMember.NONE);
+            stop(opened, NextMember.NONE, () -> {});
         }
     }
 
@@ -228,16 +230,25 @@ final class MemberSupervisor {
             }
             if (stopped != null && run != null) {
                 run.withdraw.run();
-                stop(stopped, run.index == null ? NextMember.NONE : next);
+                ProviderRun providers = Objects.requireNonNull(run.providers);
+                NextMember follows =
+                        next == NextMember.AT_ONCE && !providers.mayLeaveOpen() ? NextMember.PERHAPS : next;
+                stop(stopped, run.index == null ? NextMember.NONE : follows, () -> {
+                    if (run.index != null) {
+                        providers.closed(stopped.state().holdings(run.openedIndex));
+                    }
+                });
                 status.closed();
             }
         }
     }
 
-    private static void stop(EtcdServer stopped, NextMember next) {
+    /** @param closed runs before another member may open the directory */
+    private static void stop(EtcdServer stopped, NextMember next, Runnable closed) {
         try {
             ServerLifecycle.transferLeadership(stopped);
             stopped.close(next);
+            closed.run();
             LOG.info("closed etcd server");
         } finally {
             DIRECTORY.release();
@@ -248,6 +259,8 @@ final class MemberSupervisor {
     private final class Run implements MemberEvents.Observer {
         private final MemberOptions startOptions;
         private volatile @Nullable KeptIndex index;
+        private volatile @Nullable ProviderRun providers;
+        private volatile long openedIndex;
         private volatile Runnable withdraw = () -> {};
 
         Run(MemberOptions startOptions) {
@@ -268,6 +281,16 @@ final class MemberSupervisor {
             }
         }
 
+        boolean awaitProviders() {
+            try {
+                return conditions.awaitProviders(startOptions.directory(), () -> is(State.STARTING), this::step);
+            } catch (IOException e) {
+                notifier.notOpened(e, !is(State.STARTING));
+                retryLater();
+                return false;
+            }
+        }
+
         /** Returns the place of a member with {@code --members} and without data, for as long as it takes to find; else null. */
         private @Nullable ListedPlace search() throws IOException, BootException {
             ClusterSearch search =
@@ -282,10 +305,12 @@ final class MemberSupervisor {
         }
 
         EtcdServer open() throws IOException, BootException {
+            ProviderRun present = conditions.providers().begin(startOptions.directory(), dependencies.logs());
+            providers = present;
+            step("reading the data directory");
+            present.checkFiles(dependencies);
             ListedPlace found = search();
-            if (dependencies.logs().exists(startOptions.directory().wal())) {
-                step("reading the data directory");
-            } else {
+            if (!dependencies.logs().exists(startOptions.directory().wal())) {
                 boolean searches =
                         found != null || dependencies.discovery().joinSettings().isSet();
                 step(searches ? ProbeHandler.SEARCHING : "bootstrapping the cluster, or joining it");
@@ -293,9 +318,16 @@ final class MemberSupervisor {
             }
             KeptIndex kept = new KeptIndex(dependencies.keyValues(), startOptions.directory(), dependencies.disk());
             index = kept;
-            EtcdServer opened =
-                    ServerLifecycle.open(startOptions, dependencies.with(kept), this, () -> !is(State.STARTING), found);
+            EtcdServer opened = ServerLifecycle.open(
+                    startOptions,
+                    dependencies.with(kept, present.logs()),
+                    this,
+                    () -> !is(State.STARTING),
+                    found,
+                    present::allowRepair);
             try {
+                openedIndex = ConsistentIndex.read(opened.state().store());
+                present.opened(opened.state().holdings(openedIndex));
                 step("comparing its data with the other members");
                 opened.checkData();
                 dependencies.filters().expectDeclared();

@@ -30,6 +30,7 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.providers.Holdings;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.snapshot.CurrentState;
@@ -114,6 +115,17 @@ record ReplicatedState(
 
     MvccStore keyValues() {
         return current.get().keyValues();
+    }
+
+    /**
+     * Returns the revisions of this state, also after it is closed.
+     *
+     * @param openedIndex the store's index when it was opened, which is ahead of the applied one during a replay
+     */
+    Holdings.State holdings(long openedIndex) {
+        long revision = keyValues().revision();
+        long authRevision = authorizer.store().state().revision();
+        return new Holdings.State(Math.max(openedIndex, applied.get()), store().durable(), revision, authRevision);
     }
 
     /** Records this member's release, and the members and version of the cluster that it joins, if any. */

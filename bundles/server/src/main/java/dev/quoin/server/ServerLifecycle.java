@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
+import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.bootstrap.BootException;
@@ -50,6 +51,22 @@ final class ServerLifecycle {
             BooleanSupplier closing,
             @Nullable ListedPlace found)
             throws IOException, BootException {
+        return open(options, dependencies, observer, closing, found, damage -> {});
+    }
+
+    /** Throws if what looks like a damaged store must not be rebuilt. */
+    interface RepairCheck {
+        void allow(String damage) throws BootException;
+    }
+
+    static EtcdServer open(
+            MemberOptions options,
+            MemberDependencies dependencies,
+            MemberEvents.Observer observer,
+            BooleanSupplier closing,
+            @Nullable ListedPlace found,
+            RepairCheck repair)
+            throws IOException, BootException {
         Checkpoints checkpoints = new Checkpoints(options.directory(), dependencies.disk(), dependencies.images());
         Bootstrap bootstrap = new Bootstrap(options, dependencies, checkpoints, closing);
         try {
@@ -58,6 +75,7 @@ final class ServerLifecycle {
             if (closing.getAsBoolean()) {
                 throw e;
             }
+            repair.allow(FailureText.of(e));
             LOG.error("the backend is damaged; the member rebuilds it from its checkpoint and its log", e);
             return build(options, dependencies, bootstrap.bootWithoutBackend(), checkpoints, observer);
         }

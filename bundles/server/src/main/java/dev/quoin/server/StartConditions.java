@@ -1,12 +1,19 @@
 package dev.quoin.server;
 
+import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.providers.ProviderGuard;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a member waits for while it starts, so that the order in which services appear does not matter. A condition is a
@@ -15,15 +22,50 @@ import org.osgi.framework.ServiceReference;
 final class StartConditions {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long PROVIDER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Logger LOG = LoggerFactory.getLogger(StartConditions.class);
 
     private final Predicate<String> met;
+    private final ProviderGuard providers;
 
     StartConditions(Predicate<String> met) {
-        this.met = met;
+        this(met, new ProviderGuard());
     }
 
-    static StartConditions of(BundleContext context) {
-        return new StartConditions(role -> isMet(context, role));
+    private StartConditions(Predicate<String> met, ProviderGuard providers) {
+        this.met = met;
+        this.providers = providers;
+    }
+
+    static StartConditions of(BundleContext context, ProviderGuard providers) {
+        return new StartConditions(role -> isMet(context, role), providers);
+    }
+
+    ProviderGuard providers() {
+        return providers;
+    }
+
+    /**
+     * Returns true when the bundles have started, the best providers are bound, and none that wrote the data is missing. Returns
+     * false if the start is no longer wanted before that.
+     *
+     * @param step is told which provider the member waits for
+     */
+    boolean awaitProviders(DataDirectory directory, BooleanSupplier wanted, Consumer<String> step) throws IOException {
+        String reported = "";
+        while (await(ServiceRoles.BUNDLES_STARTED, wanted)) {
+            String awaited = providers.awaited(directory);
+            boolean settled = providers.isSettled();
+            if (settled && awaited.isEmpty()) {
+                return wanted.getAsBoolean();
+            } else if (settled && !awaited.equals(reported)) {
+                LOG.warn(awaited);
+                step.accept(awaited);
+                reported = awaited;
+            }
+            LockSupport.parkNanos(settled ? PROVIDER_POLL_NANOS : POLL_NANOS);
+        }
+        return false;
     }
 
     boolean isMet(String role) {

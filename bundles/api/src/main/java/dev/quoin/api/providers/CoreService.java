@@ -1,7 +1,9 @@
 package dev.quoin.api.providers;
 
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A service that the member is built from, and that another bundle can wrap or replace. Later releases may add constants. */
 public enum CoreService {
@@ -37,6 +39,21 @@ public enum CoreService {
     /** Returns the service whose interface has this name, if it is a core service. */
     public static Optional<CoreService> ofType(String type) {
         return Stream.of(values()).filter(service -> service.type.equals(type)).findFirst();
+    }
+
+    /**
+     * Returns whether a bundle may register a core service, as far as its manifest tells. A bundle that declares its
+     * services and has no activator is believed; any other is judged by the packages that it imports.
+     *
+     * @param manifest returns the value of a header, or null
+     */
+    public static boolean mayBeProvidedBy(Function<String, @Nullable String> manifest) {
+        String declared = String.valueOf(manifest.apply("Provide-Capability"));
+        String imported = String.valueOf(manifest.apply("Import-Package"));
+        boolean declares = declared.contains("osgi.service") && manifest.apply("Bundle-Activator") == null;
+        return Stream.of(values())
+                .anyMatch(service -> declared.contains(service.type)
+                        || (!declares && imported.contains(service.type.substring(0, service.type.lastIndexOf('.')))));
     }
 
     /** Returns the service's name for people, such as "WAL". */

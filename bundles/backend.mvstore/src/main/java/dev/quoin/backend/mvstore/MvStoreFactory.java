@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Opens stores on MVStore. */
 @Component(
@@ -24,7 +25,7 @@ public final class MvStoreFactory implements BackendFactory {
     private volatile boolean synced = true;
 
     /** Null in the offline tools, which reserve no space. */
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Disk disk;
 
     /** Takes effect when a store is next opened. */

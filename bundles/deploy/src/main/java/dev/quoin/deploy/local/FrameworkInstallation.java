@@ -5,6 +5,7 @@ import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.CallCounter;
@@ -229,11 +230,20 @@ public final class FrameworkInstallation implements Installation {
 
     /** Returns whether a stored jar may be wired to the package of a type. */
     boolean mayUse(Artifact bundle, Class<?> type) throws DeployException {
+        Attributes headers = headers(bundle);
+        return String.valueOf(headers.getValue(Constants.IMPORT_PACKAGE)).contains(type.getPackageName())
+                || headers.getValue(Constants.REQUIRE_BUNDLE) != null
+                || headers.getValue(Constants.DYNAMICIMPORT_PACKAGE) != null;
+    }
+
+    @Override
+    public boolean mayProvide(Artifact bundle) throws DeployException {
+        return jars.has(bundle.sha256()) && CoreService.mayBeProvidedBy(headers(bundle)::getValue);
+    }
+
+    private Attributes headers(Artifact bundle) throws DeployException {
         try {
-            Attributes headers = Artifact.headers(jars.path(bundle.sha256()));
-            return String.valueOf(headers.getValue(Constants.IMPORT_PACKAGE)).contains(type.getPackageName())
-                    || headers.getValue(Constants.REQUIRE_BUNDLE) != null
-                    || headers.getValue(Constants.DYNAMICIMPORT_PACKAGE) != null;
+            return Artifact.headers(jars.path(bundle.sha256()));
         } catch (IOException e) {
             throw new DeployException("cannot read the jar of " + bundle.label() + ": " + FailureText.of(e), e);
         }

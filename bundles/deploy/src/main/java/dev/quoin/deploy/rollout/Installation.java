@@ -37,6 +37,11 @@ public interface Installation extends ChangePlanner.Resolver {
     /** Returns whether a change of this bundle restarts the member. */
     boolean restartsMember(String bundle) throws DeployException;
 
+    /** Returns whether a stored jar may provide a core service, so that its install restarts the member. */
+    default boolean mayProvide(Artifact bundle) throws DeployException {
+        return false;
+    }
+
     /** Throws unless the filters treat the samples as they demand. */
     void check(List<Sample> samples) throws DeployException;
 

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  */
 final class LocalChange {
     static final String CONFIGURE = "write the configurations";
+    private static final String SERVER = "dev.quoin.server";
     private static final String TRIAL = "trial";
 
     private static final int ATTEMPTS_MAX = 3;
@@ -187,7 +188,7 @@ final class LocalChange {
         }
         List<Change> allowed = new ArrayList<>();
         for (Change change : outstanding) {
-            if (isAllowed(change.bundles())) {
+            if (isAllowed(affected(change))) {
                 allowed.add(change);
             }
         }
@@ -200,7 +201,7 @@ final class LocalChange {
             List<String> pids = unconfigured.stream()
                     .filter(pid -> next.replaces() && readersOf(pid, readers).contains(next.name()))
                     .toList();
-            hold(next.bundles(), pids, readers);
+            hold(affected(next), pids, readers);
             make(
                     next,
                     new Installation.Swap(
@@ -210,6 +211,17 @@ final class LocalChange {
                     inventory);
         }
         return Result.CONTINUES;
+    }
+
+    /** Returns the bundles that a change replaces or restarts. */
+    private List<String> affected(Change change) throws DeployException {
+        List<String> bundles = new ArrayList<>(change.bundles());
+        for (Artifact jar : change.jars()) {
+            if (installation.mayProvide(jar)) {
+                bundles.add(SERVER);
+            }
+        }
+        return bundles;
     }
 
     private boolean isAllowed(List<String> bundles) throws DeployException {

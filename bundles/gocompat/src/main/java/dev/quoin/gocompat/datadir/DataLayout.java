@@ -46,6 +46,7 @@ public final class DataLayout {
 
     public static final String KEPT_INDEX = "index";
     public static final String STATE = "state";
+    public static final String PROVIDERS = "providers";
     public static final String JOINED = "joined";
     public static final String NEW_ID = "new-id";
     public static final String FOUNDERS = "founders";

@@ -1,5 +1,6 @@
 package dev.quoin.operations.admin;
 
+import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
@@ -21,6 +22,8 @@ import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
 import dev.quoin.rpc.admin.ListFiltersRequest;
 import dev.quoin.rpc.admin.ListFiltersResponse;
+import dev.quoin.rpc.admin.ListProvidersRequest;
+import dev.quoin.rpc.admin.ListProvidersResponse;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsResponse;
 import dev.quoin.rpc.admin.OperationEvent;
@@ -60,6 +63,21 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void listFilters(ListFiltersRequest request, StreamObserver<ListFiltersResponse> observer) {
         ListFiltersResponse.Builder response = ListFiltersResponse.newBuilder();
         operations.filters().forEach(filter -> response.addFilters(Messages.filter(filter)));
+        answer(observer, response.build());
+    }
+
+    @Override
+    public void listProviders(ListProvidersRequest request, StreamObserver<ListProvidersResponse> observer) {
+        ListProvidersResponse.Builder response = ListProvidersResponse.newBuilder();
+        if (operations instanceof ProviderList list) {
+            List<String> updated = operations.bundles(false).stream()
+                    .filter(BundleState::updated)
+                    .map(BundleState::name)
+                    .toList();
+            list.providers()
+                    .forEach(provider ->
+                            response.addProviders(Messages.provider(provider, updated.contains(provider.bundle()))));
+        }
         answer(observer, response.build());
     }
 

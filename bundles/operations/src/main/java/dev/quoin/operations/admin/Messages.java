@@ -11,6 +11,7 @@ import dev.quoin.rpc.admin.Bundle;
 import dev.quoin.rpc.admin.Feature;
 import dev.quoin.rpc.admin.Filter;
 import dev.quoin.rpc.admin.OperationEvent;
+import dev.quoin.rpc.admin.Provider;
 import dev.quoin.rpc.admin.StatusResponse;
 import java.util.Locale;
 
@@ -48,6 +49,18 @@ final class Messages {
                 .setState(state.condition().name().toLowerCase(Locale.ROOT))
                 .setReason(state.reason())
                 .setUpdated(state.updated())
+                .build();
+    }
+
+    /** @param updated whether its bundle runs from another jar than the one that was installed */
+    static Provider provider(dev.quoin.api.providers.Provider provider, boolean updated) {
+        return Provider.newBuilder()
+                .setService(provider.service().label())
+                .setBundle(provider.bundle())
+                .setVersion(provider.version())
+                .setRanking(provider.ranking())
+                .setRole(provider.role().name().toLowerCase(Locale.ROOT))
+                .setOwn(provider.isOwn() && !updated)
                 .build();
     }
 

@@ -30,7 +30,9 @@ public final class BundleDependencies {
      * @param engine the active storage engine, or the empty string
      */
     public boolean memberLivesOn(Bundle target, String engine) {
-        if (InstalledBundles.name(target).equals(UnsatisfiedReferences.SERVER) || offersEngine(target, engine)) {
+        if (InstalledBundles.name(target).equals(UnsatisfiedReferences.SERVER)
+                || offersEngine(target, engine)
+                || bundles.providers().isUsed(target)) {
             return true;
         }
         List<Bundle> ours = bundles.list(false);

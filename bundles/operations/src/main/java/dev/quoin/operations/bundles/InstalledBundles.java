@@ -26,6 +26,10 @@ public final class InstalledBundles {
         this.framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
     }
 
+    public CoreProviders providers() {
+        return new CoreProviders(context);
+    }
+
     /** Whether the framework is shutting down. {@link Bundle#start} may then return without having tried the bundle. */
     public boolean shuttingDown() {
         return framework.getState() != Bundle.ACTIVE && framework.getState() != Bundle.STARTING;

@@ -42,6 +42,12 @@ public final class UnsatisfiedReferences {
         if (!engine.isEmpty()) {
             missing.add(ENGINE + engine);
         }
+        Set<String> required = bundles.providers().required();
+        all.stream()
+                .filter(bundle -> bundle.getState() != Bundle.ACTIVE)
+                .map(InstalledBundles::name)
+                .filter(required::contains)
+                .forEach(missing::add);
         for (Bundle bundle : bundles.list(false)) {
             if (InstalledBundles.name(bundle).equals(SERVER) || isDoor(bundle)) {
                 look(bundle, all, new LinkedHashSet<>(), missing);

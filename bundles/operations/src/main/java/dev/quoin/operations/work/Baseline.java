@@ -1,8 +1,12 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.operations.bundles.InstalledBundles;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 
 /**
  * The state before an update, to which {@link UpdateCheck} compares the state after it. Components are named by
@@ -26,6 +30,19 @@ record Baseline(
         Set<String> offered,
         Readiness.Goal member,
         boolean deployed) {
+
+    /**
+     * Returns the baseline of a change that takes something back. It demands only that Quoin's other bundles work as before: what
+     * these bundles had added, and the plugins that used it, may go.
+     */
+    Baseline ofQuoinWithout(List<Bundle> bundles, BundleContext context) {
+        Map<String, List<String>> kept = new TreeMap<>(working);
+        kept.keySet().removeIf(key -> {
+            Bundle owner = context.getBundle(Long.parseLong(key.substring(0, key.indexOf('/'))));
+            return owner == null || bundles.contains(owner) || !InstalledBundles.isOurs(owner);
+        });
+        return new Baseline(changed, restarted, kept, broken, awaited, offered, member, deployed);
+    }
 
     /** In JDK types only: the launcher keeps it while this bundle is refreshed, and hands it to the next revision. */
     Map<String, Object> toMap() {

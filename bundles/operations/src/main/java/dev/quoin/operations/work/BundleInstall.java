@@ -34,6 +34,7 @@ public final class BundleInstall {
     private final AddedBundles added;
     private final Overrides overrides;
     private final UpdateCheck check;
+    private final ProviderTrial trial;
 
     public BundleInstall(
             BundleContext context,
@@ -41,7 +42,9 @@ public final class BundleInstall {
             Components components,
             AddedBundles added,
             Overrides overrides,
-            UpdateCheck check) {
+            UpdateCheck check,
+            ProviderTrial trial) {
+        this.trial = trial;
         this.check = check;
         this.context = context;
         this.bundles = bundles;
@@ -60,17 +63,16 @@ public final class BundleInstall {
             }
             resolve(installed);
             operation.now("starting");
-            for (Bundle bundle : installed) {
-                start(bundle);
-            }
-            check.verifyStarted(installed);
-            for (Bundle bundle : installed) {
-                requireWorking(bundle);
-                overrides.remove(bundle);
-            }
-            check.tryInstalled(installed, operation.policy());
-            for (CandidateJar jar : jars) {
-                added.keep(jar);
+            if (jars.stream().anyMatch(CandidateJar::mayProvide)) {
+                trial.run(
+                        operation,
+                        installed,
+                        () -> start(installed),
+                        () -> finish(operation, jars, installed),
+                        () -> installed.forEach(this::rollBack));
+            } else {
+                start(installed);
+                finish(operation, jars, installed);
             }
         } catch (OperationException e) {
             installed.forEach(this::rollBack);
@@ -81,7 +83,7 @@ public final class BundleInstall {
         }
         StringBuilder warnings = new StringBuilder();
         for (Bundle bundle : installed) {
-            for (String warning : InstallWarnings.of(bundle, components)) {
+            for (String warning : InstallWarnings.of(bundle, components, bundles.providers())) {
                 LOG.warn(warning);
                 warnings.append("\nwarning: ").append(warning);
             }
@@ -89,6 +91,26 @@ public final class BundleInstall {
         return jars.stream()
                 .map(jar -> jar.name() + " " + jar.version())
                 .collect(Collectors.joining(", ", "installed ", warnings));
+    }
+
+    private void start(List<Bundle> installed) throws OperationException {
+        for (Bundle bundle : installed) {
+            start(bundle);
+        }
+        bundles.providers().awaitSettled();
+        check.verifyStarted(installed);
+    }
+
+    private void finish(RunningOperation operation, List<CandidateJar> jars, List<Bundle> installed)
+            throws OperationException {
+        for (Bundle bundle : installed) {
+            requireWorking(bundle);
+            overrides.remove(bundle);
+        }
+        check.tryInstalled(installed, operation.policy());
+        for (CandidateJar jar : jars) {
+            added.keep(jar);
+        }
     }
 
     private List<CandidateJar> read(List<Path> files) throws OperationException {
@@ -199,6 +221,9 @@ public final class BundleInstall {
     private void rollBack(Bundle bundle) {
         // A plugin that was interrupted may have left the flag set, with which no file can be synced.
         Thread.interrupted();
+        if (bundle.getState() == Bundle.UNINSTALLED) {
+            return;
+        }
         try {
             if (added.contains(bundle)) {
                 added.remove(bundle);

@@ -3,6 +3,7 @@ package dev.quoin.operations.work;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** Uninstalls a bundle, unless the member or another bundle depends on it. */
+/** Uninstalls a bundle, unless another bundle depends on it, or the member cannot do without it. */
 public final class BundleUninstall {
     /**
      * The member may need these although it is not bound to them now, or cannot be reached or managed without them.
@@ -26,6 +27,7 @@ public final class BundleUninstall {
     private final MissingBundles missing;
     private final Readiness readiness;
     private final Supplier<String> engine;
+    private final ProviderTrial trial;
 
     /** {@code engine} names the active storage engine, or is empty while no store is open. */
     public BundleUninstall(
@@ -34,7 +36,9 @@ public final class BundleUninstall {
             Overrides overrides,
             MissingBundles missing,
             Readiness readiness,
-            Supplier<String> engine) {
+            Supplier<String> engine,
+            ProviderTrial trial) {
+        this.trial = trial;
         this.needs = needs;
         this.added = added;
         this.overrides = overrides;
@@ -44,9 +48,39 @@ public final class BundleUninstall {
     }
 
     /** Returns the result message for the user. */
-    public String uninstall(Bundle target) throws OperationException {
-        refuseIfMemberNeeds(target);
+    public String uninstall(RunningOperation operation, Bundle target) throws OperationException {
+        CoreProviders providers = new CoreProviders(trial.tools().context());
+        boolean provider = providers.isThirdParty(target) && !providers.isOnlyProvider(target);
+        refuseIfMemberNeeds(target, provider);
         refuseIfImported(target);
+        if (provider) {
+            removeProvider(operation, target);
+        } else {
+            remove(target);
+        }
+        missing.look();
+        return "uninstalled";
+    }
+
+    /** The bundle goes only when the member has found its data without it. */
+    private void removeProvider(RunningOperation operation, Bundle target) throws OperationException {
+        boolean ran = target.getState() == Bundle.ACTIVE;
+        try {
+            trial.run(operation, List.of(target), () -> StartStop.haltAnyway(target), () -> remove(target), () -> {
+                if (ran) {
+                    StartStop.start(target, "");
+                }
+            });
+        } catch (OperationException e) {
+            throw new OperationException(
+                    InstalledBundles.name(target) + " stays installed: "
+                            + e.reason().replaceFirst("^(the member fails( to start)?) with it", "$1 without it"),
+                    e.advice(),
+                    e);
+        }
+    }
+
+    private void remove(Bundle target) throws OperationException {
         added.remove(target);
         overrides.remove(target);
         try {
@@ -57,17 +91,19 @@ public final class BundleUninstall {
                     "Restart the member to remove it.",
                     e);
         }
-        missing.look();
-        return "uninstalled";
     }
 
-    private void refuseIfMemberNeeds(Bundle target) throws OperationException {
+    /** @param replaceable whether it provides core services that others provide too */
+    private void refuseIfMemberNeeds(Bundle target, boolean replaceable) throws OperationException {
         String name = InstalledBundles.name(target);
         String active = engine.get();
         if (BundleDependencies.offersEngine(target, active)) {
             throw new OperationException(
                     name + " is the storage engine in use (" + active + ")",
                     "Switch to another engine first: quoin backend switch NAME");
+        }
+        if (replaceable) {
+            return;
         }
         boolean essential = InstalledBundles.isOurs(target) && ESSENTIAL.contains(InstalledBundles.shortName(target));
         if (essential || needs.memberLivesOn(target, active)) {

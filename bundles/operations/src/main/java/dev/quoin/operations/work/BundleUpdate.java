@@ -3,16 +3,19 @@ package dev.quoin.operations.work;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +43,8 @@ public final class BundleUpdate {
             Readiness readiness,
             Launcher launcher,
             OperationThread thread,
-            Supplier<String> engine) {}
+            Supplier<String> engine,
+            OpenDeployment deployment) {}
 
     private final Tools tools;
 
@@ -62,12 +66,12 @@ public final class BundleUpdate {
     public @Nullable String update(RunningOperation operation, Bundle target, @Nullable Path file)
             throws OperationException {
         if (file == null) {
-            return replace(operation, target, tools.overrides.of(target).orElse(null), null);
+            return replace(operation, target, tools.overrides.of(target).orElse(null), null, false);
         }
         CandidateJar jar = CandidateJar.read(file, target);
         operation.now("replacing " + target.getVersion() + " with " + jar.version());
         Path staged = tools.overrides.stage(target, file);
-        return replace(operation, target, staged, staged);
+        return replace(operation, target, staged, staged, tools.deployment.returnsTo(file) || isOriginal(target, file));
     }
 
     /** Returns the result message, or null if the launcher continues the operation. */
@@ -75,24 +79,36 @@ public final class BundleUpdate {
         if (tools.overrides.place(target) != null && tools.overrides.of(target).isEmpty()) {
             return "already at the distribution's version";
         }
-        return replace(operation, target, null, null);
+        return replace(operation, target, null, null, true);
+    }
+
+    /** Whether a jar has the content of the one from which the bundle was installed. */
+    private static boolean isOriginal(Bundle target, Path jar) {
+        String location = target.getLocation().replaceFirst("^reference:", "");
+        try {
+            return location.startsWith("file:") && Files.mismatch(Path.of(URI.create(location)), jar) < 0;
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /**
      * @param jar the jar to run; null for the distribution's
      * @param staged the same path if the jar is new, so that it is kept once it works; else null
+     * @param back whether the jar ran before, so that it may lack what the present one has added
      */
     private @Nullable String replace(
-            RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged)
+            RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged, boolean back)
             throws OperationException {
         if (isThisOne(target) || BundleDependencies.exportsToOthers(target)) {
-            return exchange(operation, target, jar, staged);
+            return exchange(operation, target, jar, staged, back);
         }
-        State before = state(target, operation.policy());
+        State before = state(target, jar, operation.policy(), back);
         tools.missing.replacing(true);
         boolean done = false;
-        try {
-            String end = inPlace(operation, target, jar, before);
+        ChangeNotice notice = ChangeNotice.of(tools.context, Set.of(InstalledBundles.name(target)));
+        try (notice) {
+            String end = inPlace(operation, target, jar, before, back);
             done = true;
             settle(target, jar, staged);
             return end;
@@ -122,24 +138,34 @@ public final class BundleUpdate {
      */
     private record State(boolean ran, boolean member, boolean critical, Baseline baseline) {}
 
-    private State state(Bundle target, OperationPolicy policy) {
+    private State state(Bundle target, @Nullable Path jar, OperationPolicy policy, boolean back)
+            throws OperationException {
         boolean ran = target.getState() == Bundle.ACTIVE;
         boolean member = ran && tools.needs.memberLivesOn(target, tools.engine.get());
         List<Bundle> changed = ran ? List.of(target) : List.of();
-        boolean critical = member || tools.check.holdsPorts(target);
+        boolean critical = member
+                || tools.check.holdsPorts(target)
+                || (ran
+                        && jar != null
+                        && !InstalledBundles.isOurs(target)
+                        && CandidateJar.read(jar).mayProvide());
         Readiness.Goal goal = critical ? tools.readiness.goal() : Readiness.Goal.NONE;
-        return new State(ran, member, critical, tools.check.baseline(changed, changed, goal, policy));
+        Baseline baseline = tools.check.baseline(changed, changed, goal, policy);
+        return new State(ran, member, critical, back ? baseline.ofQuoinWithout(changed, tools.context) : baseline);
     }
 
-    private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
+    private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before, boolean back)
             throws OperationException {
         Version version = target.getVersion();
         FailureHandler failureHandler = before.critical ? FailureHandler.begin(tools.context, tools.readiness) : null;
         try {
             SafeCaller.run(
                     () -> {
-                        turn(operation, target, jar, before);
+                        turn(operation, target, jar, before, back);
                         tools.check.verify(before.baseline, tools.readiness::failure);
+                        if (before.critical && new CoreProviders(tools.context).isThirdParty(target)) {
+                            tools.check.watchProviders(before.baseline, tools.readiness::failure);
+                        }
                     },
                     e -> goBack(operation, target, before, failureHandler, OperationThread.explained(operation, e)));
         } finally {
@@ -161,7 +187,7 @@ public final class BundleUpdate {
     }
 
     /** Stops, replaces and starts. After a failure the member stays stopped: it would start without the bundle. */
-    private void turn(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
+    private void turn(RunningOperation operation, Bundle target, @Nullable Path jar, State before, boolean back)
             throws OperationException {
         boolean ran = before.ran;
         boolean member = before.member;
@@ -169,7 +195,9 @@ public final class BundleUpdate {
             operation.now("stopping the member");
             tools.hold.end();
         }
-        if (ran) {
+        if (ran && back) {
+            StartStop.haltAnyway(target);
+        } else if (ran) {
             StartStop.halt(target);
         }
         if (before.critical) {
@@ -196,27 +224,13 @@ public final class BundleUpdate {
             OperationException cause)
             throws OperationException {
         operation.now("the update failed (" + cause.reason() + "); rolling back");
-        SafeCaller.run(
-                () -> {
-                    turn(operation, target, tools.overrides.of(target).orElse(null), before);
-                    String failure = tools.check.verifyRollback(before.baseline, tools.readiness::failure);
-                    if (!failure.isEmpty()) {
-                        throw new OperationException(failure, "");
-                    }
-                },
-                thrown -> {
-                    OperationException e = OperationThread.explained(operation, thrown);
-                    if (failureHandler != null && !tools.check.shuttingDown()) {
-                        // Unregisters the handler first, or it would intercept this failure and the process would stay
-                        // up.
-                        failureHandler.end();
-                        tools.launcher.giveUp(e.reason());
-                    }
-                    throw new OperationException(
-                            cause.reason() + "; the rollback failed too: " + e.reason(),
-                            "Restart the member to return to the previous version.",
-                            e);
-                });
+        new Rollback(tools.check, tools.readiness, tools.launcher)
+                .run(
+                        operation,
+                        before.baseline,
+                        failureHandler,
+                        cause,
+                        () -> turn(operation, target, tools.overrides.of(target).orElse(null), before, true));
         throw new OperationException(cause.reason() + "; rolled back to the previous version", cause.advice(), cause);
     }
 
@@ -246,20 +260,17 @@ public final class BundleUpdate {
     }
 
     private @Nullable String exchange(
-            RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged)
+            RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged, boolean back)
             throws OperationException {
         Map<String, Object> request = new HashMap<>();
         request.put("operation", operation.name());
         request.put("bundle", target.getBundleId());
-        request.put(
-                "baseline",
-                tools.check
-                        .baseline(
-                                List.of(target),
-                                wiring().getDependencyClosure(List.of(target)),
-                                tools.readiness.goal(),
-                                operation.policy())
-                        .toMap());
+        Baseline baseline = tools.check.baseline(
+                List.of(target),
+                wiring().getDependencyClosure(List.of(target)),
+                tools.readiness.goal(),
+                operation.policy());
+        request.put("baseline", (back ? baseline.ofQuoinWithout(List.of(target), tools.context) : baseline).toMap());
         putIfThere(request, "jar", jar);
         putIfThere(request, "former", tools.overrides.of(target).orElse(null));
         putIfThere(request, "staged", staged);
@@ -268,8 +279,10 @@ public final class BundleUpdate {
                 isThisOne(target)
                         ? "the launcher is restarting the bundle"
                         : "refreshing the bundle and all that import its packages");
+        ChangeNotice notice = ChangeNotice.of(tools.context, Set.of(InstalledBundles.name(target)));
         Optional<CompletableFuture<String>> end = tools.launcher.exchange(request);
         if (end.isEmpty()) {
+            notice.close();
             throw new OperationException(
                     InstalledBundles.name(target) + " cannot be updated by this command in a container: "
                             + (isThisOne(target) ? "it runs the command" : "other bundles import its" + " packages"),
@@ -277,6 +290,7 @@ public final class BundleUpdate {
         }
         tools.missing.replacing(true);
         tools.thread.follow(operation, end.orElseThrow().whenComplete((text, failure) -> {
+            notice.close();
             // Has no effect if this bundle was refreshed too: the new revision has its own MissingBundles.
             tools.missing.replacing(false);
             tools.missing.look();

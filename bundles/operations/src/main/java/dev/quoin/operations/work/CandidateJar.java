@@ -1,6 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.providers.CoreService;
 import dev.quoin.operations.bundles.InstalledBundles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +16,9 @@ import org.osgi.framework.Constants;
  * A jar that is to be installed, or to replace a bundle.
  *
  * @param name its symbolic name
+ * @param mayProvide whether it may provide a core service
  */
-record CandidateJar(Path file, String name, String version) {
+record CandidateJar(Path file, String name, String version, boolean mayProvide) {
 
     /** Reads a jar's manifest, and refuses one that is for another bundle. */
     static CandidateJar read(Path file, Bundle target) throws OperationException {
@@ -49,7 +51,8 @@ record CandidateJar(Path file, String name, String version) {
             return new CandidateJar(
                     file,
                     (directives < 0 ? name : name.substring(0, directives)).strip(),
-                    version == null ? "0.0.0" : version);
+                    version == null ? "0.0.0" : version,
+                    CoreService.mayBeProvidedBy(attributes::getValue));
         } catch (IOException e) {
             throw new OperationException(file + " is not a jar: " + e.getMessage(), "Pass the bundle's jar.", e);
         }

@@ -47,7 +47,8 @@ public final class Deadlines {
     void requireMet() throws OperationException {
         Thread.interrupted();
         if (!missed.isEmpty()) {
-            throw new OperationException(missed, "A plugin must not wait for long in its start or its stop.");
+            throw new OperationException(
+                    missed, "A plugin must not wait for long when it is started, stopped or called.");
         }
     }
 
@@ -106,7 +107,7 @@ public final class Deadlines {
     public String interrupt(boolean enginesToo) {
         List<PluginThreads.Call> calls = threads.find();
         calls.removeIf(call -> call.inStore() && !enginesToo);
-        for (int i = 0; i < POLLS_TO_CONFIRM; i++) {
+        for (int i = 0; i < POLLS_TO_CONFIRM && !calls.isEmpty(); i++) {
             dropReturned(calls);
         }
         if (calls.isEmpty()) {

@@ -2,8 +2,10 @@ package dev.quoin.operations.work;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.api.providers.Provider;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.operations.bundles.Components;
+import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +34,7 @@ final class InstallWarnings {
 
     private InstallWarnings() {}
 
-    static List<String> of(Bundle bundle, Components components) {
+    static List<String> of(Bundle bundle, Components components, CoreProviders providers) {
         List<String> warnings = new ArrayList<>();
         String name = InstalledBundles.name(bundle);
         for (String pid : components.missingConfigurations(bundle)) {
@@ -42,6 +44,14 @@ final class InstallWarnings {
         }
         for (String service : components.waitsFor(bundle)) {
             warnings.add("a component of " + name + " is not running: it waits for the service " + service + ".");
+        }
+        List<Provider> before = providers.thirdParties();
+        for (Provider provider : providers.list()) {
+            if (provider.bundle().equals(name) && !provider.isOwn() && !before.contains(provider)) {
+                warnings.add(
+                        "the " + provider.service().label() + " of " + name + " is not in use: its service.ranking is "
+                                + provider.ranking() + ", and must be an Integer above 0.");
+            }
         }
         Dictionary<String, String> headers = bundle.getHeaders("");
         if (headers.get(ComponentConstants.SERVICE_COMPONENT) == null) {

@@ -25,6 +25,8 @@ public final class MemberHold {
 
     /** Stops the member, and waits until it has stopped. */
     void end() {
+        // A change of providers restarts the same component, and would enable it again.
+        bundles.providers().awaitSettled();
         for (Bundle bundle : bundles.list(false)) {
             if (isServer(bundle)) {
                 components.disable(bundle, COMPONENT);

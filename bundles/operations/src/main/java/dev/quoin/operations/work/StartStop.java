@@ -4,8 +4,10 @@ import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.BundleState.Condition;
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.trial.Secrets;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.BundleStates;
+import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
 import java.util.List;
@@ -18,9 +20,13 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts and stops bundles. */
 public final class StartStop {
+    private static final Logger LOG = LoggerFactory.getLogger(StartStop.class);
+
     /** The member could start without these, but alone or without its users. It waits for them instead. */
     private static final Set<String> AWAITED =
             Set.of(InstalledBundles.PREFIX + "peer", InstalledBundles.PREFIX + "auth");
@@ -56,7 +62,7 @@ public final class StartStop {
         boolean ran = bundle.getState() == Bundle.ACTIVE;
         boolean lacked = !missing.missing().isEmpty();
         readiness.expect();
-        startBeforeMember(bundle);
+        beforeMember(context, () -> start(bundle, "Check its imports against quoin bundles --all."));
         started(bundle);
         try {
             check.verifyStarted(List.of(bundle));
@@ -70,19 +76,21 @@ public final class StartStop {
         return (ran ? "already running" : "started") + (lacked ? member(operation) : "");
     }
 
-    /**
-     * Keeps the member from starting until the bundle has fully started, since {@link #AWAITED} may depend on it too.
-     */
-    private void startBeforeMember(Bundle bundle) throws OperationException {
+    /** Keeps the member from starting until a task has ended, so that it does not start on half of the new services. */
+    static <X extends Throwable> void beforeMember(BundleContext context, Step<X> task) throws X {
         ServiceRegistration<BooleanSupplier> condition = context.registerService(
                 BooleanSupplier.class,
                 () -> false,
                 FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
         try {
-            start(bundle, "Check its imports against quoin bundles --all.");
+            task.run();
         } finally {
             condition.unregister();
         }
+    }
+
+    interface Step<X extends Throwable> {
+        void run() throws X;
     }
 
     private String member(RunningOperation operation) throws OperationException {
@@ -90,6 +98,7 @@ public final class StartStop {
             return "; the member is not serving: " + missing.fullReason();
         }
         operation.now("starting the member");
+        new CoreProviders(context).awaitSettled();
         String failure = readiness.await(Readiness.Goal.SERVING, readiness::failure);
         if (failure != null && !readiness.failure().isEmpty()) {
             throw new OperationException(
@@ -158,6 +167,15 @@ public final class StartStop {
         } finally {
             // A plugin that was interrupted may have left the flag set, with which no jar can be read.
             Thread.interrupted();
+        }
+    }
+
+    /** Stops a bundle that is being taken back. It is stopped even if its activator throws, which must not block the way back. */
+    static void haltAnyway(Bundle bundle) {
+        try {
+            halt(bundle);
+        } catch (OperationException e) {
+            LOG.warn(Secrets.mask(e.reason()));
         }
     }
 

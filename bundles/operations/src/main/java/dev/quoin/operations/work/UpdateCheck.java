@@ -104,6 +104,29 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         }
     }
 
+    /** Throws if the member fails or hangs on its first requests with a third party's provider. */
+    void watchProviders(Baseline before, Supplier<String> failure) throws OperationException {
+        long end = System.nanoTime() + LocalTrial.QUIET.toNanos();
+        while (failure.get().isEmpty() && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
+        }
+        if (before.member() == Readiness.Goal.SERVING && readiness.goal() != Readiness.Goal.SERVING) {
+            interruptProviders();
+        }
+        trial.deadlines().requireMet();
+        String reason = failure.get();
+        if (!reason.isEmpty()) {
+            throw new OperationException("the member fails with it: " + reason, "See the member's log for details.");
+        }
+    }
+
+    /** Interrupts a provider that hangs on one of the member's threads, which keeps the data directory open. */
+    void interruptProviders() {
+        if (!bundles.providers().thirdParties().isEmpty()) {
+            trial.deadlines().interrupt(false);
+        }
+    }
+
     /** Throws during a shutdown, when the result of a check says nothing about the bundle. */
     private void refuseShutdown() throws OperationException {
         if (bundles.shuttingDown()) {
@@ -120,6 +143,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     }
 
     private void awaitAsBefore(Baseline before, Supplier<String> failure) throws OperationException {
+        bundles.providers().awaitSettled();
         // First, because the member would wait in vain for a component that failed.
         refusePermanent(compare(before));
         String reason = readiness.await(before.member(), failure);
@@ -176,6 +200,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     /** Why the member has not recovered after a rollback; empty if it has, or only waits for its cluster. */
     String verifyRollback(Baseline before, Supplier<String> failed) {
         Supplier<String> failure = orShutdown(failed);
+        bundles.providers().awaitSettled();
         String reason = readiness.await(before.member(), failure);
         if (reason == null || (failure.get().isEmpty() && readiness.isStarting())) {
             reason = awaitPorts(before, failure);

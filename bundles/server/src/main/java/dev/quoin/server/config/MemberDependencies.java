@@ -87,9 +87,14 @@ public record MemberDependencies(
 
     /** A copy with another {@link MvccStores}. */
     public MemberDependencies with(MvccStores others) {
+        return with(others, logs);
+    }
+
+    /** A copy with another {@link MvccStores} and another {@link WriteAheadLogs}. */
+    public MemberDependencies with(MvccStores others, WriteAheadLogs otherLogs) {
         return new MemberDependencies(
                 rafts,
-                logs,
+                otherLogs,
                 logReaders,
                 snapshots,
                 images,

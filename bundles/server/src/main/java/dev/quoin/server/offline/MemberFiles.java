@@ -8,6 +8,7 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.apply.V2Operations;
 import dev.quoin.server.bootstrap.BootException;
@@ -16,6 +17,8 @@ import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.bootstrap.StoragePlanner;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.StateFile;
+import dev.quoin.server.providers.DataCheck;
+import dev.quoin.server.providers.ProviderFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +56,13 @@ public final class MemberFiles {
     /** For a directory that goes back to etcd. */
     public void deleteState() throws IOException {
         state.delete();
+        new ProviderFiles(directory.snap()).delete();
+    }
+
+    /** See {@link DataCheck#foreignFiles}. */
+    public String foreignFiles(Readers readers, V2Stores trees, boolean running) throws IOException {
+        return new DataCheck(directory, readers.logs(), readers.snapshots(), readers.images(), trees)
+                .foreignFiles(running);
     }
 
     /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */

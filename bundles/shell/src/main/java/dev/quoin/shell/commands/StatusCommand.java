@@ -5,7 +5,9 @@ import dev.quoin.rpc.admin.Filter;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListClusterProblemsRequest;
 import dev.quoin.rpc.admin.ListFiltersRequest;
+import dev.quoin.rpc.admin.ListProvidersRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
+import dev.quoin.rpc.admin.Provider;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
@@ -39,6 +41,7 @@ final class StatusCommand implements Callable<Integer> {
             List<String> problems,
             List<String> failures,
             List<Filter> filters,
+            List<Provider> providers,
             List<String> warnings) {}
 
     @Override
@@ -48,6 +51,7 @@ final class StatusCommand implements Callable<Integer> {
                 settingsProblems(stub),
                 failures(stub),
                 filters(stub),
+                providers(stub),
                 clusterProblems(stub)));
         quoin.target.print(quoin.target.isJson() ? json(report) : table(report));
         boolean well = report.status().getReady() && report.failures().isEmpty();
@@ -79,6 +83,14 @@ final class StatusCommand implements Callable<Integer> {
                 () -> stub.listFilters(ListFiltersRequest.getDefaultInstance()).getFiltersList());
     }
 
+    /** The providers that are not Quoin's own. */
+    private static List<Provider> providers(AdminGrpc.AdminBlockingStub stub) {
+        return unlessUnknown(
+                () -> stub.listProviders(ListProvidersRequest.getDefaultInstance()).getProvidersList().stream()
+                        .filter(provider -> !provider.getOwn())
+                        .toList());
+    }
+
     /** Empty if the member is of an earlier release, which does not have the call. */
     private static <T> List<T> unlessUnknown(Supplier<List<T>> call) {
         try {
@@ -96,6 +108,7 @@ final class StatusCommand implements Callable<Integer> {
         object.add("settings_problems", MessageJson.json(report.problems()));
         object.add("failed_components", MessageJson.json(report.failures()));
         object.add("filters", MessageJson.json(report.filters()));
+        object.add("providers", MessageJson.json(report.providers()));
         object.add("cluster_problems", MessageJson.json(report.warnings()));
         return object + "\n";
     }
@@ -120,6 +133,7 @@ final class StatusCommand implements Callable<Integer> {
             table.row("backend", status.getBackend());
             table.row("size, in use", Sizes.bytes(status.getSizeOnDisk()) + ", " + Sizes.bytes(status.getSizeInUse()));
         }
+        report.providers().forEach(provider -> table.row("provider", describe(provider)));
         for (Filter filter : report.filters()) {
             table.row("filter", describe(filter));
             if (!filter.getProblem().isEmpty() && !status.getReason().contains(filter.getProblem())) {
@@ -133,6 +147,17 @@ final class StatusCommand implements Callable<Integer> {
                             + status.getOperation().getStep());
         }
         return table.toString();
+    }
+
+    private static String describe(Provider provider) {
+        String role =
+                switch (provider.getRole()) {
+                    case "wraps" -> "wraps the next provider";
+                    case "serves" -> "in use";
+                    default -> "not in use";
+                };
+        return provider.getService() + ": " + provider.getBundle() + " " + provider.getVersion() + ", ranking "
+                + provider.getRanking() + ", " + role;
     }
 
     private static String describe(Filter filter) {

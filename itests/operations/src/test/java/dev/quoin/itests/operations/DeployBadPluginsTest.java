@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.providers.CoreService;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Server;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class DeployBadPluginsTest {
     private static final String ROOT = "--user=root:secret";
+    private static final String PROVIDER = "com.example.provider";
 
     @TempDir
     Path directory;
@@ -36,6 +38,7 @@ final class DeployBadPluginsTest {
     private BadBundle bundle;
     private Cluster cluster;
     private PluginLoad load;
+    private Wrappers wrappers;
 
     @BeforeEach
     void start() throws IOException {
@@ -82,10 +85,24 @@ final class DeployBadPluginsTest {
         Stream.of("loses", "reorders", "truncates", "forgets").forEach(fault -> rows.add("engine copy " + fault));
         Stream.of("loses", "keeps", "truncates").forEach(fault -> rows.add("engine trial " + fault));
         Stream.of("all", "some", "newest", "users").forEach(lost -> rows.add("engine update " + lost));
+        Stream.of(
+                        "activate throws",
+                        "open throws",
+                        "open errs",
+                        "open hangs",
+                        "save throws",
+                        "save hangs",
+                        "save exits",
+                        "loses",
+                        "elsewhere")
+                .forEach(fault -> rows.add("provider WAL " + fault));
+        Stream.of("MVCC open hangs", "MVCC forgets", "AUTH forgets", "RAFT start throws", "DISK open throws")
+                .forEach(fault -> rows.add("provider " + fault));
         return Stream.concat(
                         rows.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
                         Stream.of(
                                 DynamicTest.dynamicTest("healthy", this::changeWithoutAFailedRequest),
+                                DynamicTest.dynamicTest("provider healthy", this::deployAndRollBackAWrapper),
                                 DynamicTest.dynamicTest("rollback", this::rollBackWithOneMemberDown)))
                 .filter(row -> row.getDisplayName().matches(System.getProperty("rows", ".*")));
     }
@@ -134,6 +151,9 @@ final class DeployBadPluginsTest {
             assertThat(victim.log()).doesNotContain("rebuilding the backend");
             assertNothingLost(victim, "bad");
             switchTo("xodus");
+        } else if (row.startsWith("provider")) {
+            assertThat(victim.quoin("status")).doesNotContain(PROVIDER);
+            assertNothingLost(victim, "xodus");
         } else if (row.matches("engine (examination|copy|trial) .*")) {
             assertNothingLost(victim, "xodus");
         }
@@ -169,6 +189,11 @@ final class DeployBadPluginsTest {
     }
 
     private CompletableFuture<String> startApply(String row) throws IOException {
+        if (row.startsWith("provider")) {
+            String[] words = row.split(" ", 3);
+            String file = withProvider(CoreService.valueOf(words[1]), words[2]);
+            return CompletableFuture.supplyAsync(() -> deployer.fails("apply", file));
+        }
         boolean atStop = row.contains("stop");
         if (atStop) {
             Files.writeString(bundle.armed(), row);
@@ -178,6 +203,30 @@ final class DeployBadPluginsTest {
                 : row.startsWith("engine") ? "engine: bad, trial: 3s" : "trial: 1m";
         String file = bundle.file(2, atStop ? "" : row, "step-timeout: 5s, " + fields);
         return CompletableFuture.supplyAsync(() -> deployer.fails("apply", file));
+    }
+
+    /** Writes a file that adds a wrapper to the deployment in force. */
+    private String withProvider(CoreService service, String fault) throws IOException {
+        if (wrappers == null) {
+            wrappers = new Wrappers(directory);
+        }
+        String plain = Files.readString(Path.of(bundle.file(1, "", "step-timeout: 15s, trial: 1s")));
+        return deployer.text(plain.replaceFirst(
+                "bundles: ('[^']*')", "bundles: [$1, '" + wrappers.jar(PROVIDER, service, fault) + "']"));
+    }
+
+    private void deployAndRollBackAWrapper() throws IOException {
+        deployer.succeeds("apply", withProvider(CoreService.WAL, ""));
+        for (Server member : cluster.members()) {
+            assertThat(member.quoin("status")).contains("WAL: " + PROVIDER);
+            assertThat(member.data().resolve("member/snap/" + PROVIDER + ".required"))
+                    .exists();
+        }
+        deployer.succeeds("rollback");
+        for (Server member : cluster.members()) {
+            assertThat(member.quoin("status")).doesNotContain(PROVIDER);
+        }
+        assertNothingLost(cluster.member(0), "xodus");
     }
 
     /** Does what a service manager does. */
@@ -195,6 +244,11 @@ final class DeployBadPluginsTest {
     }
 
     private static String cause(String row) {
+        if (row.matches("provider .* (loses|elsewhere|forgets)")) {
+            return "is not found whole";
+        } else if (row.matches("provider .* (throws|errs)")) {
+            return "the provider fails";
+        }
         return switch (row.substring(row.lastIndexOf(' ') + 1)) {
             case "lenient" -> "must be refused, but passed";
             case "throws" -> "IllegalStateException";

@@ -1,7 +1,7 @@
 /** Generated from the proto package dev.quoin.admin.v1: stub of Admin. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package dev.quoin.rpc.grpc.admin;
 
 import org.jspecify.annotations.NullMarked;

@@ -59,7 +59,7 @@ final class BackupCommand extends OfflineCommand {
 
     @Override
     void run() throws IOException, CommandException {
-        OfflineMember source = directories.member();
+        OfflineMember source = directories.member().requireReadable();
         OfflineMember target = OfflineMember.at(backupDirectory, optional(backupWalDirectory));
         StoppedMember.requireLog(source);
         for (Path directory : List.of(target.memberDirectory(), target.walDirectory())) {

@@ -26,7 +26,7 @@ final class CheckV2StoreCommand extends OfflineCommand {
 
     @Override
     void run() throws IOException, CommandException {
-        OfflineMember member = directories.member();
+        OfflineMember member = directories.member().requireReadable();
         StoppedMember.requireLog(member);
         StoppedMember.requireStopped(member);
         Optional<StoredSnapshot> snapshot = member.snapshots()

@@ -43,7 +43,7 @@ final class Databases {
                     ? StoredState.ofCheckpoint(member.images(), file)
                     : new StoredState(member.images().read(file), null);
         }
-        CurrentCopy plan = StoredState.plan(member.keepingOwners(), false);
+        CurrentCopy plan = StoredState.plan(member.keepingOwners().requireReadable(), false);
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
         Path checkpoint = plan.checkpoint();
         if (plan.store() == null && checkpoint == null) {

@@ -27,7 +27,7 @@ final class DefragCommand extends OfflineCommand {
     void run() throws CommandException {
         OfflineMember member = directories.member();
         try {
-            defragment(member, progress(), err()::println);
+            defragment(member.requireReadable(), progress(), err()::println);
             // The words of etcd's log, for which scripts look.
             err().println("finished defragmenting directory " + member.dataDirectory());
         } catch (IOException | CommandException e) {

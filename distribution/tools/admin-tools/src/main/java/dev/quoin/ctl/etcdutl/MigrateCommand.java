@@ -48,7 +48,7 @@ final class MigrateCommand extends OfflineCommand {
         if (target.compareTo(OLDEST) < 0) {
             throw failure(BAD_ARGUMENTS, "target version \"" + target + "\" not supported. Minimal \"3.5\"");
         }
-        try (StoppedMember member = StoppedMember.open(directories.member())) {
+        try (StoppedMember member = StoppedMember.open(directories.member().requireReadable())) {
             BackendSnapshot stored = member.database();
             if (stored == null || (member.isQuoin() && Schema.number(stored, StoreSchema.CONSISTENT_INDEX) == 0)) {
                 err().println("There is no database to migrate: the WAL holds all data.");

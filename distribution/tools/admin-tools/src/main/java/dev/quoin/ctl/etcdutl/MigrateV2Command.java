@@ -58,7 +58,7 @@ final class MigrateV2Command extends OfflineCommand {
         if (transformer.isEmpty()) {
             out().println("using default transformer");
         }
-        OfflineMember member = directories.member();
+        OfflineMember member = directories.member().requireReadable();
         try (StoppedMember stopped = StoppedMember.open(member)) {
             Optional<StoredSnapshot> snapshot = stopped.snapshot();
             V2Store tree = snapshot.isPresent()

@@ -36,7 +36,7 @@ final class WriteBackCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, CommandException {
         ClusterVersion version = target == null ? null : ClusterVersion.parse(target);
-        spec.commandLine().getOut().println(new WriteBack(directories.member(), version).run());
+        spec.commandLine().getOut().println(new WriteBack(directories.member().requireReadable(), version).run());
         return 0;
     }
 }

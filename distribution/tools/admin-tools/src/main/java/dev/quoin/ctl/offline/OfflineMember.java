@@ -85,6 +85,17 @@ public final class OfflineMember {
         }
     }
 
+    /** Throws if a third party's provider has written files that these providers cannot read. Returns this. */
+    public OfflineMember requireReadable() throws IOException, CommandException {
+        if (disk.exists(snapDirectory().resolve(DataLayout.PROVIDERS))) {
+            String problem = files().foreignFiles(readers(), v2Stores(), running());
+            if (!problem.isEmpty()) {
+                throw new CommandException(problem);
+            }
+        }
+        return this;
+    }
+
     private void warnOfOwners(IOException cause) {
         System.err.println("Warning: cannot keep the owner of the files in " + dataDirectory + " ("
                 + FailureText.of(cause) + "); give them to the member's user with: chown -R USER "

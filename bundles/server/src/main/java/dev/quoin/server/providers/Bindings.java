@@ -1,0 +1,130 @@
+package dev.quoin.server.providers;
+
+import dev.quoin.api.providers.CoreService;
+import dev.quoin.server.providers.Registrations.Registration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.osgi.service.component.runtime.dto.ReferenceDTO;
+
+/** Compares the providers that the components of Quoin and of the providers' bundles have bound with the best ones. */
+record Bindings(Registrations registrations, ServiceComponentRuntime runtime) {
+
+    /**
+     * An enabled component that refers to core services.
+     *
+     * @param best for each such reference, the bundle of the best provider that the component can find
+     * @param stale whether it is active with another provider
+     * @param height greater for a component than for those that it may use
+     */
+    record Binding(
+            ComponentDescriptionDTO component,
+            boolean ofQuoin,
+            List<String> best,
+            boolean active,
+            boolean stale,
+            long height) {
+
+        /** Identifies the component until its bundle is updated. */
+        String key() {
+            return component.bundle.id + "/" + component.bundle.lastModified + "/" + component.name;
+        }
+    }
+
+    /** Returns the components that refer to one of these services. */
+    List<Binding> of(Set<CoreService> services) {
+        if (services.isEmpty()) {
+            return List.of();
+        }
+        List<Binding> found = new ArrayList<>();
+        for (Bundle bundle : registrations.context().getBundles()) {
+            Collection<ComponentDescriptionDTO> components = runtime.getComponentDescriptionDTOs(bundle);
+            boolean provides = components.stream().anyMatch(one -> provided(one).isPresent());
+            if (provides || Registrations.isQuoins(bundle)) {
+                for (ComponentDescriptionDTO component : components) {
+                    // Quoin's dynamic references are greedy.
+                    List<ReferenceDTO> references = Stream.of(component.references)
+                            .filter(reference -> reference.cardinality.endsWith("1")
+                                    && (provides || reference.policy.equals("static")))
+                            .filter(reference -> CoreService.ofType(reference.interfaceName)
+                                    .filter(services::contains)
+                                    .isPresent())
+                            .toList();
+                    if (!references.isEmpty() && runtime.isComponentEnabled(component)) {
+                        found.add(binding(bundle, component, references));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private Binding binding(Bundle bundle, ComponentDescriptionDTO component, List<ReferenceDTO> references) {
+        List<ComponentConfigurationDTO> active = runtime.getComponentConfigurationDTOs(component).stream()
+                .filter(configuration -> configuration.state == ComponentConfigurationDTO.ACTIVE)
+                .toList();
+        List<String> best = new ArrayList<>();
+        boolean stale = false;
+        for (ReferenceDTO reference : references) {
+            best.add(best(bundle, reference.interfaceName, reference.target)
+                    .map(ServiceReference::getBundle)
+                    .map(Registrations::name)
+                    .orElse(""));
+            stale |= active.stream()
+                    .flatMap(configuration -> Stream.of(configuration.satisfiedReferences))
+                    .filter(satisfied -> satisfied.name.equals(reference.name))
+                    .anyMatch(satisfied -> best(bundle, reference.interfaceName, satisfied.target)
+                            .map(one -> (Long) one.getProperty(Constants.SERVICE_ID))
+                            .filter(id -> Stream.of(satisfied.boundServices).noneMatch(bound -> bound.id == id))
+                            .isPresent());
+        }
+        return new Binding(
+                component, Registrations.isQuoins(bundle), best, !active.isEmpty(), stale, height(bundle, component));
+    }
+
+    private static Optional<ServiceReference<?>> best(Bundle user, String type, @Nullable String target) {
+        BundleContext context = user.getBundleContext();
+        try {
+            return Stream.ofNullable(context == null ? null : context.getServiceReferences(type, target))
+                    .<ServiceReference<?>>flatMap(Stream::of)
+                    .max(Comparator.naturalOrder());
+        } catch (InvalidSyntaxException | IllegalStateException e) {
+            // An invalid target filter matches no service, and a stopped bundle binds none.
+            return Optional.empty();
+        }
+    }
+
+    /** The disk's providers are the lowest, as all others may use them, and the member is the highest. */
+    private long height(Bundle bundle, ComponentDescriptionDTO component) {
+        if (bundle.equals(registrations.context().getBundle())) {
+            return Long.MAX_VALUE;
+        }
+        return provided(component)
+                .map(service -> {
+                    List<Bundle> bestFirst = registrations.of(service).stream()
+                            .map(Registration::bundle)
+                            .toList();
+                    return ((long) service.ordinal() << Integer.SIZE) - bestFirst.indexOf(bundle);
+                })
+                .orElse(Long.MAX_VALUE - 1);
+    }
+
+    private static Optional<CoreService> provided(ComponentDescriptionDTO component) {
+        return Stream.of(component.serviceInterfaces)
+                .flatMap(type -> CoreService.ofType(type).stream())
+                .findFirst();
+    }
+}

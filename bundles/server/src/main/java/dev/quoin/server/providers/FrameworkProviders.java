@@ -1,0 +1,183 @@
+package dev.quoin.server.providers;
+
+import dev.quoin.api.providers.CoreService;
+import dev.quoin.api.providers.Provider;
+import dev.quoin.api.providers.ProviderChange;
+import dev.quoin.api.providers.Providers;
+import dev.quoin.gocompat.errors.SafeCaller;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.framework.hooks.service.EventListenerHook;
+import org.osgi.framework.hooks.service.FindHook;
+import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+
+/** The providers in an OSGi framework. It connects the classes of this package with the framework's events. */
+public final class FrameworkProviders implements Providers, AutoCloseable {
+    private final BundleContext context;
+    private final Bundle framework;
+    private final Registrations registrations;
+    private final Rebinder rebinder;
+    private final ProviderHooks hooks;
+    private final ProviderGuard guard = new ProviderGuard(new View());
+    private final List<ProviderChange> changes = new CopyOnWriteArrayList<>();
+    private final SynchronousBundleListener listener = this::bundleChanged;
+    private @Nullable ServiceRegistration<?> hooked;
+
+    public FrameworkProviders(BundleContext context, ServiceComponentRuntime runtime) {
+        this.context = context;
+        framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
+        registrations = new Registrations(context);
+        rebinder = new Rebinder(registrations, runtime, this::frameworkStops);
+        hooks = new ProviderHooks(registrations, runtime, rebinder::changed);
+    }
+
+    public void open() {
+        String[] types = {FindHook.class.getName(), EventListenerHook.class.getName()};
+        hooked = context.registerService(types, hooks, null);
+        context.addBundleListener(listener);
+        rebinder.changed();
+    }
+
+    @Override
+    public void close() {
+        rebinder.close();
+        context.removeBundleListener(listener);
+        if (hooked != null) {
+            hooked.unregister();
+        }
+    }
+
+    public ProviderGuard guard() {
+        return guard;
+    }
+
+    public void begin(ProviderChange change) {
+        changes.add(change);
+    }
+
+    /** @param completed false if the change is only no longer watched, because this bundle stops */
+    public void end(ProviderChange change, boolean completed) {
+        changes.remove(change);
+        if (completed && !frameworkStops()) {
+            guard.changeEnded();
+        }
+    }
+
+    @Override
+    public List<Provider> list() {
+        return registrations.list();
+    }
+
+    @Override
+    public Set<String> required() {
+        return guard.required();
+    }
+
+    @Override
+    public boolean isSettled() {
+        return rebinder.isSettled();
+    }
+
+    /**
+     * Returns a core service that throws only {@link IOException} and {@link RuntimeException}, after which a start closes what it
+     * has opened. Quoin's own providers are returned as they are.
+     */
+    public <T> T fence(Class<T> type, T service) {
+        if (registrations.thirdParties().stream()
+                .noneMatch(one -> one.service().type().equals(type.getName()))) {
+            return service;
+        }
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> SafeCaller.call(() -> invoke(service, method, arguments), thrown -> {
+                    if (thrown instanceof IOException io
+                            && List.of(method.getExceptionTypes()).contains(IOException.class)) {
+                        throw io;
+                    }
+                    throw thrown instanceof RuntimeException unchecked
+                            ? unchecked
+                            : new IllegalStateException(
+                                    type.getSimpleName() + "." + method.getName() + " threw " + thrown, thrown);
+                })));
+    }
+
+    private static @Nullable Object invoke(Object service, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(service, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    private void bundleChanged(BundleEvent event) {
+        if (event.getType() == BundleEvent.UNINSTALLED) {
+            guard.uninstalled(Registrations.name(event.getBundle()));
+        }
+    }
+
+    private boolean frameworkStops() {
+        return framework.getState() == Bundle.STOPPING;
+    }
+
+    private static boolean declaresCoreService(Bundle bundle) {
+        return Stream.ofNullable(bundle.adapt(BundleRevision.class))
+                .flatMap(revision -> revision.getDeclaredCapabilities("osgi.service").stream())
+                .map(capability -> capability.getAttributes().get(Constants.OBJECTCLASS))
+                .flatMap(types -> types instanceof Collection<?> many ? many.stream() : Stream.of(types))
+                .flatMap(type -> CoreService.ofType(String.valueOf(type)).stream())
+                .anyMatch(service -> !service.ownBundle().equals(bundle.getSymbolicName()));
+    }
+
+    private final class View implements ProviderGuard.Framework {
+        @Override
+        public boolean isSettled() {
+            return rebinder.isSettled();
+        }
+
+        @Override
+        public List<ThirdParty> thirdParties() {
+            return registrations.thirdParties();
+        }
+
+        @Override
+        public Set<String> changing() {
+            return changes.stream().flatMap(change -> change.bundles().stream()).collect(Collectors.toSet());
+        }
+
+        @Override
+        public List<String> unstarted() {
+            return installed()
+                    .filter(bundle -> bundle.getState() != Bundle.ACTIVE && declaresCoreService(bundle))
+                    .map(Registrations::name)
+                    .toList();
+        }
+
+        @Override
+        public boolean isInstalled(String name) {
+            return installed().anyMatch(bundle -> Registrations.name(bundle).equals(name));
+        }
+
+        private Stream<Bundle> installed() {
+            return Stream.of(framework.getBundleContext().getBundles())
+                    .filter(bundle -> bundle.getState() != Bundle.UNINSTALLED);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.quoin.server.providers;
+
+import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.server.config.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a member from opening its data without the providers that wrote it. It outlives the member's runs. Any thread. */
+public final class ProviderGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(ProviderGuard.class);
+
+    /** What the guard needs to know of the OSGi framework. By default there are only Quoin's own providers. */
+    interface Framework {
+        default boolean isSettled() {
+            return true;
+        }
+
+        /** Returns the third parties' providers that come before Quoin's own. */
+        default List<ThirdParty> thirdParties() {
+            return List.of();
+        }
+
+        /** Returns the bundles that an operation is installing, replacing or removing. */
+        default Set<String> changing() {
+            return Set.of();
+        }
+
+        /** Returns the third parties' bundles that declare a core service, and have not started. */
+        default List<String> unstarted() {
+            return List.of();
+        }
+
+        default boolean isInstalled(String bundle) {
+            return true;
+        }
+    }
+
+    private final Framework framework;
+
+    /** The bundles that were uninstalled while the data directory was unknown. */
+    private final Set<String> uninstalled = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable ProviderFiles files;
+    private volatile @Nullable ProviderRun run;
+
+    /** For a member outside a framework. */
+    public ProviderGuard() {
+        this(new Framework() {});
+    }
+
+    ProviderGuard(Framework framework) {
+        this.framework = framework;
+    }
+
+    /** Returns whether all components are bound to the best providers. */
+    public boolean isSettled() {
+        return framework.isSettled();
+    }
+
+    /** Returns which bundle the member must wait for before it opens a directory, and the way out; or the empty string. */
+    public String awaited(DataDirectory directory) throws IOException {
+        ProviderFiles present = new ProviderFiles(directory.snap());
+        files = present;
+        forgetUninstalled();
+        if (!Files.exists(directory.snap())) {
+            // A container starts its bundles one by one, and a later provider would not find what the first has
+            // written.
+            return framework.unstarted().stream()
+                    .map(bundle -> "waiting for the bundle " + bundle
+                            + ", which provides a core service; start it, or uninstall it")
+                    .findFirst()
+                    .orElse("");
+        }
+        Set<String> required = present.required();
+        required.removeAll(framework.changing());
+        if (required.isEmpty()) {
+            return "";
+        }
+        List<ThirdParty> last = present.read().orElse(ProviderRecord.NONE).last();
+        List<ThirdParty> now = framework.thirdParties();
+        for (String bundle : required) {
+            List<String> services = services(bundle, last);
+            List<String> offered = services(bundle, now);
+            if (offered.isEmpty() || !offered.containsAll(services)) {
+                return "waiting for the bundle " + bundle
+                        + (services.isEmpty() ? "" : " (" + String.join(", ", services) + ")")
+                        + ", with which the data was written; install and start it, or, to try without it, delete "
+                        + present.requirement(bundle).toAbsolutePath();
+            }
+        }
+        return "";
+    }
+
+    private static List<String> services(String bundle, List<ThirdParty> providers) {
+        return providers.stream()
+                .filter(provider -> provider.bundle().equals(bundle))
+                .map(provider -> provider.service().label())
+                .toList();
+    }
+
+    /** Begins a run with the present providers. */
+    public ProviderRun begin(DataDirectory directory, WriteAheadLogs logs) throws IOException {
+        ProviderRun begun = new ProviderRun(framework, directory, logs);
+        run = begun;
+        return begun;
+    }
+
+    Set<String> required() {
+        ProviderFiles known = files;
+        try {
+            return known == null ? Set.of() : known.required();
+        } catch (IOException e) {
+            // The member's start reports this.
+            return Set.of();
+        }
+    }
+
+    void changeEnded() {
+        ProviderRun latest = run;
+        if (latest != null) {
+            latest.confirm();
+        }
+    }
+
+    /** Stops requiring a bundle, because somebody has removed it. */
+    void uninstalled(String bundle) {
+        uninstalled.add(bundle);
+        try {
+            forgetUninstalled();
+        } catch (IOException e) {
+            LOG.warn("cannot record that {} was uninstalled: {}", bundle, FailureText.of(e));
+        }
+    }
+
+    private synchronized void forgetUninstalled() throws IOException {
+        ProviderFiles known = files;
+        if (known != null && !uninstalled.isEmpty()) {
+            Set<String> gone = Set.copyOf(uninstalled);
+            Set<String> required = known.required();
+            // A container upgrades a feature by installing the new version of a bundle beside the old one.
+            required.removeIf(bundle -> gone.contains(bundle) && !framework.isInstalled(bundle));
+            known.setRequired(required);
+            uninstalled.removeAll(gone);
+        }
+    }
+}
