@@ -1,6 +1,7 @@
 package dev.quoin.server.providers;
 
 import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
@@ -27,12 +28,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Tests whether providers can read the files that others have written. If they cannot, the files stay as they were. */
 public record DataCheck(
-        DataDirectory directory, WriteAheadLogs logs, SnapshotFiles snapshots, DatabaseImages images, V2Stores trees) {
+        DataDirectory directory,
+        WriteAheadLogs logs,
+        @Nullable LogReaders readers,
+        SnapshotFiles snapshots,
+        DatabaseImages images,
+        V2Stores trees) {
 
     private static final String BROKEN = ".broken";
+
+    /** Only the newest entries are compared. */
+    private static final long HEAP_BYTES_MAX = 8 << 20;
 
     /** The services whose providers decide what is in the files that this class reads. */
     private static final Set<CoreService> STORING = Set.of(
@@ -131,7 +141,10 @@ public record DataCheck(
             readCheckpoint();
         }
         if (disk || services.contains(CoreService.WAL)) {
-            try (WriteAheadLog log = logs.open(directory.wal(), new SnapshotMark(mark.index(), mark.term(), null))) {
+            SnapshotMark from = new SnapshotMark(mark.index(), mark.term(), null);
+            try (WriteAheadLog log = readers == null
+                    ? logs.open(directory.wal(), from)
+                    : readers.openStreaming(logs, directory.wal(), from, HEAP_BYTES_MAX)) {
                 compare(log.takeContent(), mark, left.log(), applied);
             }
         }

@@ -95,7 +95,8 @@ public final class ProviderRun {
 
     /** Throws unless the providers that have changed can read the files. It comes before any other use of the directory. */
     public void checkFiles(MemberDependencies with) throws IOException, BootException {
-        DataCheck check = new DataCheck(directory, with.logs(), with.snapshots(), with.images(), with.v2stores());
+        DataCheck check = new DataCheck(
+                directory, with.logs(), with.logReaders(), with.snapshots(), with.images(), with.v2stores());
         if (changed.isEmpty() || !(hasRecord || check.hasSegments())) {
             return;
         }
