@@ -30,13 +30,25 @@ final class ListMistakes {
         RESTORE_ON_ONE,
         RESTORE_ON_ALL,
         FORCE_AFTER_LOST_QUORUM,
-        FORCE_BESIDE_QUORUM
+        FORCE_BESIDE_QUORUM,
+        RETIRED_MACHINES,
+        STRANGER_AT_AN_ADDRESS,
+        ROLLING_RESIZE,
+        ROLLING_TO_ONE_AND_BACK,
+        ROLLING_NEW_MACHINE,
+        ROLLING_NEW_NAME,
+        ROLLING_NEW_SCHEME,
+        STEPWISE_RESIZE,
+        STEPWISE_NEW_MACHINE,
+        STEPWISE_NEW_NAME
     }
 
     private final World world;
     private final Random random;
     private final OperatedCopies copies;
     private final ListedWrites writes;
+    private final ListChanges changes;
+    private final Outsiders outsiders;
     private final List<Machine> listed;
     private final List<Backup> backups = new ArrayList<>();
 
@@ -48,6 +60,8 @@ final class ListMistakes {
         this.copies = copies;
         writes = copies.writes();
         listed = copies.listed();
+        changes = new ListChanges(world, random, copies);
+        outsiders = new Outsiders(world, random, copies);
     }
 
     void carryOut(Act act) throws Exception {
@@ -69,6 +83,16 @@ final class ListMistakes {
             case RESTORE_ON_ALL -> restoreOnAll();
             case FORCE_AFTER_LOST_QUORUM -> forceAfterLostQuorum();
             case FORCE_BESIDE_QUORUM -> forceBesideQuorum();
+            case RETIRED_MACHINES -> outsiders.bootRetiredMachines();
+            case STRANGER_AT_AN_ADDRESS -> outsiders.giveAddressToStranger();
+            case ROLLING_RESIZE -> changes.resize(true);
+            case ROLLING_TO_ONE_AND_BACK -> changes.shrinkToOneAndGrow();
+            case ROLLING_NEW_MACHINE -> changes.replaceMachine(true);
+            case ROLLING_NEW_NAME -> changes.rename(true);
+            case ROLLING_NEW_SCHEME -> changes.changeScheme();
+            case STEPWISE_RESIZE -> changes.resize(false);
+            case STEPWISE_NEW_MACHINE -> changes.replaceMachine(false);
+            case STEPWISE_NEW_NAME -> changes.rename(false);
         }
         writes.pause(false);
     }
@@ -130,9 +154,7 @@ final class ListMistakes {
 
     /** Each copy has the new URLs of all from its restart on, and listens with its own new scheme only. */
     private void changeScheme() {
-        Map<String, String> list = copies.list();
-        list.replaceAll(
-                (name, url) -> url.startsWith("https") ? url.replace("https", "http") : url.replace("http", "https"));
+        Map<String, String> list = copies.listWithOtherScheme();
         for (Machine machine : shuffled()) {
             machine.address().changeScheme();
             copies.restart(machine, copies.name(machine), list, random.nextInt(3_000));

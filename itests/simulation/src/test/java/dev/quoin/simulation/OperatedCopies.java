@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** Copies with {@code --members} whose operator edits the list, and what must hold after each thing that the operator has done. */
@@ -24,23 +25,42 @@ final class OperatedCopies {
     private static final long RECOVERY_MILLIS_MAX = 240_000;
 
     /** A start, an election and a round of questions, each with its time-out. */
-    private static final long NOTICE_MILLIS = 20_000;
+    static final long NOTICE_MILLIS = 20_000;
+
+    private static final String TOKEN = "etcd-cluster";
+
+    private record Setup(String name, Map<String, String> list, String token) {
+        String url(Machine machine) {
+            return list.getOrDefault(name, machine.address().namedUrl());
+        }
+    }
 
     private final World world;
     private final ListedWrites writes;
     private final List<Machine> listed;
     private final Map<Machine, String> names = new HashMap<>();
+    private final Map<Machine, Setup> setups = new HashMap<>();
+    private List<Machine> listedBefore = List.of();
+    private boolean authenticates;
 
     OperatedCopies(World world, Random random) {
         this.world = world;
         listed = new ArrayList<>(world.machines().subList(0, world.settings().initialMembers()));
-        writes = new ListedWrites(world, random, () -> listed);
+        writes = new ListedWrites(
+                world,
+                random,
+                () -> listed.stream().filter(machine -> !isStranger(machine)).toList());
         world.machines().forEach(machine -> names.put(machine, machine.name()));
     }
 
     /** Returns the copies that the operator means to have, which the caller may change. */
     List<Machine> listed() {
         return listed;
+    }
+
+    /** Returns the copies that the cluster had when it was last whole. */
+    List<Machine> listedBefore() {
+        return listedBefore;
     }
 
     List<Machine> spares() {
@@ -68,18 +88,62 @@ final class OperatedCopies {
         return list;
     }
 
-    /** Starts or restarts a copy with a list. */
+    /** Returns the list with {@code https} in place of {@code http}, or the reverse. */
+    Map<String, String> listWithOtherScheme() {
+        Map<String, String> list = list();
+        list.replaceAll(
+                (name, url) -> url.startsWith("https") ? url.replace("https", "http") : url.replace("http", "https"));
+        return list;
+    }
+
+    void enableAuthentication() {
+        new DistantCluster(world, () -> {}).enableAuthentication();
+        authenticates = true;
+    }
+
+    boolean authenticates() {
+        return authenticates;
+    }
+
+    /** Starts or restarts a copy with a list, which may lack it. */
     void restart(Machine machine, String name, Map<String, String> list, int downMillis) {
+        start(machine, new Setup(name, list, TOKEN), downMillis);
+    }
+
+    /** Starts or restarts a copy with the flags of its last start. */
+    void restartUnchanged(Machine machine, int downMillis) {
+        start(machine, setups.get(machine), downMillis);
+    }
+
+    /** Starts a member of another cluster, which gets no writes. */
+    void startStranger(Machine machine, String name, Map<String, String> list) {
+        start(machine, new Setup(name, list, "other"), 0);
+    }
+
+    private void start(Machine machine, Setup setup, int downMillis) {
+        setups.put(machine, setup);
         machine.decommissionKeepingDisk();
         machine.commission(
                 Map.of(
                         "name",
-                        name,
+                        setup.name(),
                         "members",
-                        list.entrySet().stream().map(Object::toString).toArray(String[]::new),
+                        setup.list().entrySet().stream().map(Object::toString).toArray(String[]::new),
+                        "initial$_$cluster$_$token",
+                        setup.token(),
                         "initial$_$advertise$_$peer$_$urls",
-                        new String[] {list.get(name)}),
+                        new String[] {setup.url(machine)}),
                 downMillis);
+    }
+
+    /** Returns whether a machine was started for this cluster, and with a URL that leads to it. */
+    boolean runsAsListed(Machine machine) {
+        return !isStranger(machine)
+                && machine.address().isAt(List.of(setups.get(machine).url(machine)));
+    }
+
+    private boolean isStranger(Machine machine) {
+        return setups.containsKey(machine) && !setups.get(machine).token().equals(TOKEN);
     }
 
     void restart(Machine machine, int downMillis) {
@@ -112,14 +176,19 @@ final class OperatedCopies {
         awaitWhole();
     }
 
-    void awaitWhole() {
-        long end = world.scheduler().nowMillis() + RECOVERY_MILLIS_MAX;
-        while (!isWhole()) {
+    void await(String otherwise, long millisMax, BooleanSupplier done) {
+        long end = world.scheduler().nowMillis() + millisMax;
+        while (!done.getAsBoolean()) {
             if (world.scheduler().nowMillis() > end) {
-                throw Violation.MEMBERSHIP.found("the voters are not " + list() + "\n" + world);
+                throw Violation.MEMBERSHIP.found(otherwise + "\n" + world);
             }
             pass(500);
         }
+    }
+
+    void awaitWhole() {
+        await("the voters are not " + list(), RECOVERY_MILLIS_MAX, this::isWhole);
+        listedBefore = List.copyOf(listed);
         Set<String> keys = writes.acknowledged();
         pass(3_000);
         listed.forEach(machine -> writes.requireOn(List.of(machine), keys));
@@ -190,7 +259,7 @@ final class OperatedCopies {
         writes.giveUp(before, ListedWrites.heldBy(List.of(kept)));
     }
 
-    private static boolean isOneHistory(Machine one, Machine other) {
+    static boolean isOneHistory(Machine one, Machine other) {
         OpenedMember a = one.member();
         OpenedMember b = other.member();
         return a != null

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * An operator edits the list, puts back disks, restores snapshots and forces members, at right and wrong times. No acknowledged write is
- * discarded unless a force or a restore gave it up, copies that reach each other serve one history, and the voters come to equal the list.
+ * discarded unless a force or a restore gave it up, copies that reach each other serve one history, a majority of the list serves, and the voters come to equal the list.
  */
 class OperatedListSimulationTest {
     private static final List<Act> ACTS = List.of(Act.values());
@@ -21,6 +22,15 @@ class OperatedListSimulationTest {
     @EnumSource
     void eachActEndsWithOneHistory(Act act) throws Exception {
         run(ACTS.indexOf(act), random -> List.of(act));
+    }
+
+    /** Consecutive seeds take the acts in turn. */
+    @Tag("long")
+    @Seeded(
+            count = 48,
+            regressions = {42, 43, 45, 112, 231, 403, 450})
+    void oneActEndsWithOneHistory(long seed) throws Exception {
+        run(seed, random -> List.of(ACTS.get(Math.floorMod(seed, ACTS.size()))));
     }
 
     @Seeded(count = 2)
@@ -55,9 +65,10 @@ class OperatedListSimulationTest {
         copies.listed().forEach(machine -> copies.restart(machine, random.nextInt(1_000)));
         copies.awaitWhole();
         if (random.nextInt(3) == 0) {
-            new DistantCluster(world, () -> {}).enableAuthentication();
+            copies.enableAuthentication();
         }
         copies.writes().start();
+        new ServingMajority(world, copies).start();
         ListMistakes operator = new ListMistakes(world, random, copies);
         List<Act> acts = choice.apply(random);
         for (int i = 0; i < acts.size(); i++) {
@@ -65,7 +76,10 @@ class OperatedListSimulationTest {
                 operator.carryOut(acts.get(i));
             } catch (Violation.Found found) {
                 throw new Violation.Found(
-                        found.what(), "after " + acts.subList(0, i + 1) + ", " + found.getMessage(), found);
+                        found.what(),
+                        "after " + acts.subList(0, i + 1) + (copies.authenticates() ? " with authentication, " : ", ")
+                                + found.getMessage(),
+                        found);
             }
         }
     }

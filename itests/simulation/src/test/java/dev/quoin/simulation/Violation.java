@@ -32,6 +32,8 @@ enum Violation {
     NOT_WHOLE_IN_TIME,
     /** A member that was connected to a working quorum did not answer a request in time. */
     UNANSWERED,
+    /** A majority of the list runs with one history and is connected, and one of them does not serve. */
+    MAJORITY_DOES_NOT_SERVE,
     /** A lease expired although its holder renewed it on time, at a member that was connected to a quorum. */
     RENEWED_LEASE_EXPIRED,
     /** Replicas that applied the same have another state. */
