@@ -37,7 +37,7 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public boolean learner() {
-        return member.state().membership().learner(member.headers().memberId());
+        return member.services().isRestrictedLearner();
     }
 
     @Override

@@ -62,8 +62,7 @@ final class Services {
 
         pipeline = new RequestPipeline(member, authorizer);
         cluster = new ClusterModule(member, pipeline, allowed);
-        automatic =
-                new AutomaticMembership(member, pipeline, cluster.promotions(), authorizer.store(), booted, listener);
+        automatic = new AutomaticMembership(member, pipeline, cluster, authorizer.store(), booted, listener);
         auth = new AuthModule(member, pipeline, authorizer, cluster.protocols());
         kv = new KvModule(member, pipeline, txns, slow);
         leases = new LeaseModule(member, pipeline, cluster.protocols());
@@ -99,7 +98,7 @@ final class Services {
         leases.start();
         v2.start();
         auth.start();
-        automatic.start(ready);
+        automatic.start();
         cluster.start();
 
         maintenance.start(ready);
@@ -108,7 +107,7 @@ final class Services {
 
     /** Answers another member's HTTP request. Runs on an event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
-        if (automatic.answer(request, responder, auth.service())) {
+        if (automatic.answer(request, responder)) {
             return;
         }
         if (request.path().startsWith(QuoinHandlers.PATH) && !PeerHandlers.hasOwnPath(request.path())) {
@@ -168,6 +167,10 @@ final class Services {
                 member.dependencies().filters()::states,
                 member.dependencies().filters()::gateReason,
                 member.dependencies().authenticators()::states);
+    }
+
+    boolean isRestrictedLearner() {
+        return member.isRestrictedLearner();
     }
 
     RequestPipeline pipeline() {

@@ -163,7 +163,7 @@ final class ListMistakes {
         copies.settle(false);
     }
 
-    /** Some copies get a list that lacks a member or mistypes its URL. That member is down for a while, and must stay a voter. */
+    /** Some copies get a list that lacks a member or mistypes its URL. That member is down for a while, and must stay a voter unless a majority lacks its name. */
     private void editSomeLists() {
         List<Machine> order = shuffled();
         Machine victim = order.get(0);
@@ -176,7 +176,8 @@ final class ListMistakes {
         copies.pass(70_000);
         roll(edited);
         copies.settle(false);
-        require(victim.member().id() == id, "a voter was removed that a running voter lists");
+        boolean isDropped = !list.containsKey(copies.name(victim)) && 2 * edited.size() > listed.size();
+        require(isDropped || victim.member().id() == id, "a voter was removed whose name the majority lists");
     }
 
     private void mistypeUrl() {

@@ -81,17 +81,33 @@ class MemberListScenariosTest extends ListScenarios {
     }
 
     @Test
-    void theWarningSaysHowToShrinkBelowAQuorum() {
+    void withoutAMajorityNothingChangesAndTheWarningHasTheCommand() {
         start(3, Map.of());
-        for (int i = 0; i < 3; i++) {
-            copy(i).crash(Crash.KEEP_UNSYNCED);
-            copy(i).commission(Copies.flags(copies.machines().subList(0, i + 1)), 0);
+        String id = Long.toHexString(copy(2).member().id());
+        copy(0).crash(Crash.KEEP_UNSYNCED);
+        copy(0).commission(Copies.flags(copies.machines().subList(0, 2)), 0);
+        copies.awaitAllVoting();
+        copy(2).decommission();
+        assertNothingIsWrittenForAMinute();
+        assertThat(first().membershipWarning())
+                .contains("'etcdctl --endpoints http://m", "member remove " + id + "'")
+                .doesNotContain("m3:2379");
+    }
+
+    @Test
+    void twoShortRestartsAreNotThirtySecondsOfSilence() {
+        start(4, Map.of());
+        for (Machine machine : copies.machines().subList(0, 3)) {
+            machine.crash(Crash.KEEP_UNSYNCED);
+            machine.commission(Copies.flags(copies.machines().subList(0, 3)), 0);
             copies.awaitAllVoting();
         }
-        assertThat(first().membershipWarning()).contains("Stop only one of them at a time");
-        copy(2).decommission();
-        copies.await("the removal", () -> first().members().size() == 2);
-        assertThat(first().membershipWarning()).contains("etcdctl member remove");
+        Set<Long> ids = first().members(false);
+        for (int i = 0; i < 4; i++) {
+            copy(3).crash(Crash.KEEP_UNSYNCED, 20_000);
+            copies.pass(27_000);
+        }
+        assertThat(first().members(false)).isEqualTo(ids);
     }
 
     @Test
@@ -109,6 +125,7 @@ class MemberListScenariosTest extends ListScenarios {
         copies.pass(25_000);
         assertThat(first().members()).hasSize(5);
         copies.await("the removal", () -> first().members().size() == 4);
+        copies.pass(1_000);
         assertThat(first().membershipWarning()).isEmpty();
     }
 
@@ -178,7 +195,7 @@ class MemberListScenariosTest extends ListScenarios {
     }
 
     @Test
-    void anOperatorsLearnerIsNotRemoved() {
+    void anOperatorsLearnerIsNotRemovedAndKeepsNobodyOut() {
         start(3, Map.of());
         MemberAddRequest addition = MemberAddRequest.newBuilder()
                 .setIsLearner(true)
@@ -186,9 +203,12 @@ class MemberListScenariosTest extends ListScenarios {
                 .build();
         this.<MemberAddResponse>call(reply -> first().cluster().add(Caller.LOCAL, addition, reply))
                 .join();
+        Set<Long> learners = first().members(true);
         copy(2).loseDisk(100);
+        copies.await("its vote", () -> Copies.votes(copy(2)));
         assertNothingIsWrittenForAMinute();
-        assertThat(copy(2).search().waitingFor()).contains("too many learner");
+        assertThat(first().members(false)).contains(copy(2).member().id());
+        assertThat(first().members(true)).isEqualTo(learners);
     }
 
     @Test

@@ -1,7 +1,9 @@
 package dev.quoin.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.server.Caller;
@@ -12,6 +14,7 @@ import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.server.bootstrap.InitialCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +46,13 @@ class TwoHistoriesScenariosTest extends ListScenarios {
         world.network().heal();
         if (bothWrite) {
             copies.pass(MINUTE);
-            assertThat(first().membershipProblem()).contains("another cluster than that of m2", "empty its data");
+            assertThat(first().membershipProblem())
+                    .contains(
+                            "another cluster than that of m2",
+                            "m1 at http://m1:2380 with cluster ID",
+                            "m2 at http://m2:2380 with cluster ID",
+                            "and revision 3",
+                            "'echo given-up > /data/member/snap/departure'");
             assertThat(copies.machines()).noneMatch(OperatedCopies::serves);
             assertThat(first().holds("first")).isTrue();
             assertThat(copy(4).search().waitingFor()).contains("different clusters");
@@ -53,9 +62,14 @@ class TwoHistoriesScenariosTest extends ListScenarios {
             assertThat(OperatedCopies.serves(copy(0)))
                     .as("while the other history is only silent")
                     .isFalse();
-            copy(0).loseDisk(100);
+            try (DiskFile departure = copy(0).disk().create(Path.of("/data/member/snap/departure"))) {
+                departure.write(ByteBuffer.wrap("given-up\n".getBytes(UTF_8)), 0);
+            }
+            copy(0).crash(Crash.KEEP_UNSYNCED, 100);
         }
         assertAllHaveTheData();
+        assertThat(copy(0).disk().exists(Path.of("/data/member.given-up-1/wal")))
+                .isEqualTo(bothWrite);
         assertThat(first().holds("second")).isTrue();
     }
 

@@ -54,6 +54,7 @@ public final class DataLayout {
     public static final String DEPARTURE = "departure";
     public static final String FORCED = "forced";
     public static final String FORKS = "forks";
+    public static final String LISTED_AS = "listed-as";
 
     // Builds before 1.0.0 have these four in place of the state file.
     public static final String FENCED = "fenced";
@@ -66,6 +67,9 @@ public final class DataLayout {
 
     /** The content of {@link #DEPARTURE} after that removal. */
     public static final String LEFT = "left";
+
+    /** What an operator writes to {@link #DEPARTURE}, so that the member sets its data aside at its next start. */
+    public static final String GIVEN_UP = "given-up";
 
     private DataLayout() {}
 }

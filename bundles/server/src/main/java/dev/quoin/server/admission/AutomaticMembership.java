@@ -3,39 +3,50 @@ package dev.quoin.server.admission;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
-import dev.quoin.api.server.AuthRequests;
+import dev.quoin.api.raft.Rafts;
+import dev.quoin.server.admission.PeerSurvey.Answer;
+import dev.quoin.server.admission.View.Fact;
+import dev.quoin.server.admission.View.Mode;
+import dev.quoin.server.admission.View.Occasion;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
-import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
-import dev.quoin.server.service.cluster.Promotions;
+import dev.quoin.server.service.cluster.ClusterModule;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the rest of the server knows of {@code --members} and {@code --join}. For a member with neither, it only answers the others. */
 public final class AutomaticMembership {
 
     /** The interval at which a learner checks whether it votes. */
-    public static final long PROMOTION_MILLIS = SelfPromotion.STEP_MILLIS;
+    public static final long PROMOTION_MILLIS = Rounds.TICK_MILLIS;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutomaticMembership.class);
+    private static final int REMOVAL_ATTEMPTS = 5;
 
     private final MemberContext member;
+    private final RequestPipeline pipeline;
+    private final Listener listener;
+    private final MembershipFiles files;
     private final OwnState own;
+    private final Actions actions;
     private final Admissions admissions;
-    private final Departures departures;
-    private final OwnHistory history;
-    private final ReachCheck reach;
-    private final UnlistedVoters unlisted;
-    private final StartCheck startCheck;
-    private final OwnMembership ownMembership;
-    private final MemberExecutors.Timer timer;
+    private final Rounds rounds;
+
+    /** The members at the end of the log, which the membership has only after the replay. Only this one has its URLs. */
+    private final List<ClusterMember> logged;
 
     /** Carries out what this package decides about a run of the member. Any thread. */
     public interface Listener {
@@ -55,23 +66,33 @@ public final class AutomaticMembership {
     public AutomaticMembership(
             MemberContext member,
             RequestPipeline pipeline,
-            Promotions promotions,
+            ClusterModule cluster,
             AuthStore auth,
             Booted booted,
             Listener listener)
             throws IOException {
         this.member = member;
-        MembershipFiles files = new MembershipFiles(
-                member.options().directory(), member.dependencies().disk());
+        this.pipeline = pipeline;
+        this.listener = listener;
+        MemberOptions options = member.options();
+        files = new MembershipFiles(options.directory(), member.dependencies().disk());
         own = new OwnState(member, auth, files, booted.isJustRestored());
-        admissions = new Admissions(member, pipeline, promotions, own);
-        departures = new Departures(member, pipeline, own, files, listener);
-        history = new OwnHistory(member, pipeline, own, departures, listener);
-        reach = new ReachCheck(member, own);
-        unlisted = new UnlistedVoters(member, pipeline.connections(), own, admissions);
-        startCheck = new StartCheck(member, own, files, history, booted);
-        ownMembership = new OwnMembership(member, pipeline, own, departures, history, reach, startCheck);
-        timer = pipeline.timer();
+        actions = new Actions(member, pipeline, cluster, own, files, listener);
+        admissions = new Admissions(member, own, actions);
+        rounds = new Rounds(member, pipeline, own, actions, listener);
+        logged = isActive() ? logged(booted, member.dependencies().rafts()) : List.of();
+        own.set(Fact.JUST_RESTORED, options.isListed() && booted.isJustRestored() && logged.size() > 1);
+        String listedUrl = options.listedUrls().get(options.name());
+        if (listedUrl != null) {
+            files.setListedAs(options.name(), listedUrl);
+        }
+    }
+
+    private static List<ClusterMember> logged(Booted booted, Rafts rafts) throws IOException {
+        List<String> urls = booted.recordedUrls(rafts);
+        return booted.memberIds(rafts).stream()
+                .map(id -> new ClusterMember(id, id == booted.memberId() ? urls : List.of(), false, "", List.of()))
+                .toList();
     }
 
     /** Sets obsolete data aside. For a member with {@code --members} and without data, returns the search for its cluster. */
@@ -88,107 +109,142 @@ public final class AutomaticMembership {
         return Optional.of(new ClusterSearch(options, dependencies));
     }
 
-    static boolean isEnabled(MemberOptions options, MemberDependencies dependencies) {
-        return options.isListed() || dependencies.discovery().joinSettings().isSet();
-    }
-
-    /** Throws if this member's ID is in use elsewhere. Call it before the transport opens. */
+    /**
+     * Throws if this member's ID is in use elsewhere, and blocks until the others have had the time to answer. Call it before the transport
+     * opens, because the peers would send this process the other one's messages, and would count its vote twice.
+     */
     public void checkStart() throws IOException, BootException {
-        startCheck.run();
+        if (!isActive() || member.options().cluster().forceNewCluster()) {
+            return;
+        }
+        List<String> urls = Stream.concat(
+                        member.options().listedUrls().values().stream(),
+                        logged.stream().flatMap(each -> each.peerUrls().stream()))
+                .toList();
+        List<Answer> answers = own.survey().ask(urls, member.id()).join();
+        Step step = Planner.next(own.view(Occasion.START, logged, answers, Set.of(), null));
+        if (step instanceof Step.SetAside) {
+            files.setObsolete(step.problem());
+            throw new ObsoleteData.FoundException(step.problem());
+        } else if (step instanceof Step.Refuse) {
+            throw new BootException(step.problem());
+        }
+        rounds.answeredAtStart(answers);
     }
 
-    /** Returns whether Raft may get the other members' messages. Any thread. */
+    /** Returns whether Raft may get messages. A restored member takes none until it has asked the others. Any thread. */
     public boolean takesMessages() {
-        return startCheck.takesMessages();
+        return !own.has(Fact.JUST_RESTORED);
     }
 
-    public void start(BooleanSupplier caughtUp) {
-        own.start(caughtUp);
-        ownMembership.start();
-        if (member.options().isListed()) {
-            timer.every(OwnMembership.ROUND_MILLIS, unlisted::check);
+    public void start() {
+        if (isActive()) {
+            pipeline.timer().now(rounds::tick);
         }
     }
 
     /** Reports that the member has applied an entry of its own from this start. The listener learns when it may serve. */
     public void caughtUp() {
-        history.caughtUp();
-        if (!history.hasDecided()) {
-            ownMembership.askSoon();
-        }
+        rounds.caughtUp();
     }
 
     /** Returns whether the member has caught up, and knows whether it is {@link #apart}. Any thread. */
     public boolean hasDecided() {
-        return history.hasDecided();
+        return rounds.hasDecided();
     }
 
     /** Returns why the member serves no client although it may have a leader, or the empty string. Any thread. */
     public String apart() {
-        Standing standing = history.standing();
-        return standing.serves() ? "" : standing.reason();
+        Rounds.Status status = rounds.status();
+        return status.serving() == Rounds.Serving.APART ? status.problem() : "";
+    }
+
+    /** Keeps the member from serving until its next start, because its log has shown another history. Any thread. */
+    public void standApart(String reason) {
+        rounds.standApart(reason);
     }
 
     /** Returns where the cluster differs from the list although this member can serve, or the empty string. Any thread. */
     public String warning() {
-        Standing standing = history.standing();
-        return Stream.of(unlisted.warning(), standing.serves() ? standing.reason() : "")
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
+        return rounds.status().warning();
     }
 
     public void stop() {
-        ownMembership.stop();
+        actions.stop();
     }
 
     /** Answers another member's request, and returns false if it is not for this package. Runs on an event loop. */
-    public boolean answer(HttpRequest request, HttpResponder responder, AuthRequests auth) {
-        switch (request.path()) {
-            case PeerState.PATH -> own.handle(request, responder);
-            case PeerSurvey.JOIN_PATH -> admissions.handle(request, responder, auth);
-            case ReachCheck.PATH -> reach.handle(request, responder);
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    public boolean answer(HttpRequest request, HttpResponder responder) {
+        return admissions.answer(request, responder);
     }
 
     /** Returns whether the member looks after its own membership. */
     public boolean isActive() {
-        return ownMembership.isActive();
+        return own.mode() != Mode.FLAGS;
     }
 
-    /** Returns why the cluster cannot count on this member's vote, or the empty string. Any thread. */
+    /** Returns why the member has not taken the place that the lists give it, or the empty string. Any thread. */
     public String problem() {
-        return ownMembership.problem();
+        return rounds.status().problem();
     }
 
-    /** Returns whether the member votes, and needs no further call to have joined. Any thread. */
+    /** Returns whether the member has taken its place, and needs no further call to have joined. Any thread. */
     public boolean hasJoined() {
-        return ownMembership.hasJoined();
+        return problem().isEmpty() && !actions.isCalling();
     }
 
-    /** Lets a removed member join anew unless an operator has removed it, and otherwise runs {@code stayOut}. */
-    public void afterRemoval(Runnable stayOut) {
-        departures.afterRemoval(stayOut);
-    }
-
+    /** Another member has refused this one as removed. A member of {@code --members} checks that, because a forced member says it too. */
     public void toldOfRemoval(long sender) {
-        departures.toldOfRemoval(sender);
+        if (own.mode() == Mode.LIST && member.membership().member(sender) != null) {
+            own.refusedBy(sender);
+        } else {
+            listener.removed();
+        }
+    }
+
+    /** Lets a removed member join anew if it may, and otherwise logs the cause and runs {@code stayOut}. */
+    public void afterRemoval(Runnable stayOut) {
+        afterRemoval(REMOVAL_ATTEMPTS, stayOut);
+    }
+
+    private void afterRemoval(int attempts, Runnable stayOut) {
+        CompletableFuture<List<Answer>> asked = member.membership().removed(member.id())
+                ? CompletableFuture.completedFuture(List.of())
+                : own.askAll(List.of());
+        var unused = asked.thenCompose(answers -> {
+            Step step = Planner.next(
+                    own.view(Occasion.REMOVED, answers, attempts == 1 ? Set.of(Fact.LAST_ATTEMPT) : Set.of()));
+            if (step instanceof Step.Wait) {
+                pipeline.timer().after(Rounds.ROUND_MILLIS, () -> afterRemoval(attempts - 1, stayOut));
+            } else if (step instanceof Step.Stop) {
+                LOG.warn("this member was removed from its cluster: {}", step.problem());
+                // Its next start must not take it for a member that has never finished joining.
+                if (own.endJoining()) {
+                    return actions.write(() -> files.setJoining(List.of())).thenRun(stayOut);
+                }
+                stayOut.run();
+                return CompletableFuture.allOf();
+            }
+            return actions.take(step).thenRun(() -> {});
+        });
     }
 
     /** The log lacks entries that this member has acknowledged. Returns whether the member joins anew. */
     public boolean logIsOutdated() {
-        return departures.logIsOutdated();
+        return setsAside(Occasion.OUTDATED_LOG);
     }
 
-    /** Without a list, a single voter stops for a cluster that has a quorum and counts it as a member. Among several, it is unknown who is right. */
+    /** The leader of another history with this member's IDs has sent a message. */
     public void heardOtherLeader(String what) {
-        if (member.options().isListed()) {
-            history.heardOtherLeader();
-        } else if (member.loop().leading() && member.membership().voters().size() == 1) {
-            departures.obsolete(what);
+        own.heardOtherLeader(what);
+        setsAside(Occasion.OTHER_LEADER);
+    }
+
+    private boolean setsAside(Occasion occasion) {
+        Step step = Planner.next(own.view(occasion, List.of(), Set.of()));
+        if (step instanceof Step.SetAside) {
+            var unused = actions.take(step);
         }
+        return step instanceof Step.SetAside;
     }
 }

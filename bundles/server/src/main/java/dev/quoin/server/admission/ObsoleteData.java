@@ -2,17 +2,20 @@ package dev.quoin.server.admission;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.server.admission.View.Mode;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
+import dev.quoin.server.config.MembershipFiles.Departure;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data of a member that has left its cluster, or whose place another process has. It is set aside, so that the member can join anew. */
+/** Sets the data of a member aside that no longer belongs to its cluster, so that the member can join anew. */
 public final class ObsoleteData {
     private static final Logger LOG = LoggerFactory.getLogger(ObsoleteData.class);
 
@@ -35,38 +38,49 @@ public final class ObsoleteData {
         files = new MembershipFiles(options.directory(), dependencies.disk());
     }
 
-    /** Returns the reason why the data of a member is obsolete when another process runs as that member. */
-    static String duplicateOf(PeerState original) {
-        return "the data directory is a copy of that of " + original.self().describe() + ", which is running";
-    }
-
-    /** Sets obsolete data aside if the settings let the member join again, and otherwise refuses it. */
+    /** Sets the data aside if the file {@code departure} asks for that. Refuses it if the member could not join again. */
     void setAside() throws IOException, BootException {
-        String departure = files.departure();
-        boolean replaces = AutomaticMembership.isEnabled(options, dependencies)
-                && dependencies.discovery().replaces();
-        boolean left = departure.equals(DataLayout.LEFT);
-        if (departure.isEmpty() || departure.equals(DataLayout.LEAVING) || (left && !replaces)) {
+        Departure departure = files.departure();
+        Mode mode = Mode.of(options, dependencies);
+        boolean replaces = mode != Mode.FLAGS && dependencies.discovery().replaces();
+        if (departure == Departure.NONE
+                || departure == Departure.LEAVING
+                || (departure == Departure.LEFT && !replaces)) {
             return;
-        } else if (!replaces && !options.isListed()) {
-            throw new BootException(
-                    departure + ". To join that cluster anew, start with --members, or with --join and --join-replace."
-                            + " To go on with this data, stop the other processes and delete " + files.departurePath());
         }
-        Path kept = options.directory().root().resolve(DataLayout.SET_ASIDE);
+        String reason = files.departureReason();
+        if (!replaces && mode != Mode.LIST) {
+            throw new BootException(
+                    reason + ". To set this data aside and join that cluster anew, start with --members, or with"
+                            + " --join and --join-replace. To go on with this data, stop the other processes and delete "
+                            + files.departurePath());
+        }
+        Path kept = options.directory()
+                .root()
+                .resolve(departure == Departure.GIVEN_UP ? unusedName() : DataLayout.SET_ASIDE);
         move(kept);
         LOG.atWarn()
                 .addKeyValue("path", kept)
-                .addKeyValue("reason", left ? "the member has left its cluster" : departure)
+                .addKeyValue("reason", reason)
                 .log("set the member's data aside, so that it can join anew");
     }
 
-    /** Only the latest data is kept. The file that demands the move goes with the last step, so that a crash repeats the rest. */
+    /** Data that a person has given up may be the only copy of some writes, so nothing ever replaces it. */
+    private String unusedName() {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> DataLayout.MEMBER + "." + DataLayout.GIVEN_UP + "-" + number)
+                .filter(name ->
+                        !dependencies.disk().exists(options.directory().root().resolve(name)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The file that demands the move goes with the last step, so that a crash repeats the rest. */
     private void move(Path kept) throws IOException {
         Disk disk = dependencies.disk();
         DataDirectory directory = options.directory();
         Path member = directory.root().resolve(DataDirectory.MEMBER);
-        Path keptLog = directory.wal().resolve(DataLayout.SET_ASIDE);
+        Path keptLog = directory.wal().resolve(kept.getFileName());
         if (disk.exists(kept)) {
             disk.delete(keptLog);
             disk.delete(kept);

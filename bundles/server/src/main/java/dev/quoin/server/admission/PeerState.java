@@ -8,11 +8,12 @@ import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WriteCounters;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +23,9 @@ import java.util.stream.Stream;
  * @param process distinguishes two processes that have the same member ID
  * @param clusterId in the phase {@code EMPTY}, the cluster that it is prepared to bootstrap, or 0
  * @param founders the members with which it has bootstrapped its cluster from {@code --members}, if it has
+ * @param clusterVersion in the phase {@code EMPTY}, the highest that it can join
  * @param removal what it knows about the member whose ID the request has named
- * @param details {@link Details#NONE} from release 1.3.0, and before it has data
+ * @param details {@link Details#NONE} from release 1.3.0
  */
 public record PeerState(
         ClusterMember self,
@@ -47,12 +49,12 @@ public record PeerState(
         EMPTY,
         /** It takes part in Raft, but admits nobody: it has not caught up, is a learner, is apart, or has no {@code --members}. */
         RUNNING,
-        /** It answers {@link PeerSurvey#askToJoin}. */
+        /** It answers {@link PeerSurvey#JOIN_PATH}. */
         ADMITTING
     }
 
     /**
-     * What a running member tells about its data and its settings.
+     * What a member tells about its data and its settings. Earlier releases leave out the last two.
      *
      * @param logTerm the term of the last entry in its log
      * @param logIndex the index of that entry
@@ -60,6 +62,8 @@ public record PeerState(
      * @param caughtUp whether it has caught up with a leader since its start
      * @param listed its {@code --members}
      * @param forceRequest the path of the file that forces it
+     * @param served whether it has served clients since its start
+     * @param takesMoreLearners whether it applies an entry that adds a learner beyond the limit
      */
     public record Details(
             long logTerm,
@@ -69,21 +73,20 @@ public record PeerState(
             WriteCounters writes,
             List<Fork> forks,
             Map<String, String> listed,
-            String forceRequest) {
-        static final Details NONE = new Details(
-                -1,
-                -1,
-                false,
-                false,
-                WriteCounters.UNKNOWN,
-                List.of(),
-                Map.of(),
-                "DATA-DIR/" + DataLayout.FORCE_REQUEST);
+            String forceRequest,
+            boolean served,
+            boolean takesMoreLearners) {
+        static final Details NONE = withoutData(Map.of(), "DATA-DIR/" + DataLayout.FORCE_REQUEST);
 
         public Details {
             Stream.of(writes, forceRequest).forEach(Objects::requireNonNull);
             forks = List.copyOf(forks);
-            listed = Map.copyOf(listed);
+            listed = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(listed)));
+        }
+
+        static Details withoutData(Map<String, String> listed, String forceRequest) {
+            return new Details(
+                    -1, -1, false, false, WriteCounters.UNKNOWN, List.of(), listed, forceRequest, false, false);
         }
 
         boolean isReported() {
@@ -107,21 +110,6 @@ public record PeerState(
         details = Objects.requireNonNullElse(details, Details.NONE);
     }
 
-    public static PeerState empty(ClusterMember self, String token, long proposedClusterId) {
-        return new PeerState(
-                self,
-                token,
-                Phase.EMPTY,
-                0,
-                proposedClusterId,
-                "",
-                0,
-                List.of(),
-                List.of(),
-                Removal.NONE,
-                Details.NONE);
-    }
-
     /** Returns empty for anything but the JSON of {@link #json}. Unknown fields are ignored. */
     public static Optional<PeerState> parse(byte[] body) {
         try {
@@ -136,17 +124,46 @@ public record PeerState(
         return GSON.toJson(this);
     }
 
-    public boolean hasData() {
+    PeerState withRemoval(Removal other) {
+        return new PeerState(
+                self, token, phase, process, clusterId, clusterVersion, leader, members, founders, other, details);
+    }
+
+    long id() {
+        return self.id();
+    }
+
+    String name() {
+        return self.name();
+    }
+
+    long revision() {
+        return details.writes().revision();
+    }
+
+    Map<String, String> listed() {
+        return details.listed();
+    }
+
+    Optional<ClusterMember> member(long id) {
+        return members.stream().filter(member -> member.id() == id).findFirst();
+    }
+
+    List<ClusterMember> voters() {
+        return members.stream().filter(member -> !member.learner()).toList();
+    }
+
+    boolean hasData() {
         return phase != Phase.EMPTY;
     }
 
-    public boolean leads() {
-        return leader == self.id();
+    boolean leads() {
+        return leader == id();
     }
 
     /** Returns whether this process takes part in a cluster as the given member. */
-    public boolean runs(long cluster, long member) {
-        return hasData() && clusterId == cluster && self.id() == member;
+    boolean runs(long cluster, long member) {
+        return hasData() && clusterId == cluster && id() == member;
     }
 
     boolean admits() {
@@ -157,18 +174,18 @@ public record PeerState(
         return phase == Phase.ADMITTING || details.caughtUp();
     }
 
-    boolean isSameProcessAs(PeerState other) {
-        return other.runs(clusterId, self.id())
-                && other.process == process
-                && other.self.name().equals(self.name());
+    boolean hasServed() {
+        return phase == Phase.ADMITTING || details.served();
     }
 
-    /** Returns whether both run as one member of one cluster. The other members' IDs tell that, because they never repeat. */
-    boolean isSameMemberAs(PeerState other) {
-        return other.runs(clusterId, self.id())
-                && members.stream()
-                        .anyMatch(each -> each.id() != self.id()
-                                && other.member(each.id()).isPresent());
+    /** Returns whether the member that has asked for this state was removed here, or has published its client URLs. */
+    boolean hasSeenRunning(long asker) {
+        return removal != Removal.NONE
+                || member(asker).filter(entry -> !entry.clientUrls().isEmpty()).isPresent();
+    }
+
+    boolean isSameProcessAs(PeerState other) {
+        return other.id() == id() && other.process == process && other.name().equals(name());
     }
 
     /** Returns the first force or restore of this history that the other one has not been through. */
@@ -180,52 +197,6 @@ public record PeerState(
 
     boolean hasLeftBehind(PeerState other) {
         return clusterId == other.clusterId
-                && details.forks().stream().anyMatch(fork -> fork.leftBehind().contains(other.self.id()));
-    }
-
-    /** Returns whether both have data, and cannot be two members of one cluster. This does not use {@link #removal}. */
-    boolean contradicts(PeerState other) {
-        if (!hasData() || !other.hasData() || isSameProcessAs(other)) {
-            return false;
-        }
-        return clusterId != other.clusterId
-                || self.id() == other.self.id()
-                || hasLeftBehind(other)
-                || other.hasLeftBehind(this)
-                || (forkFrom(other).isPresent() && other.forkFrom(this).isPresent())
-                || (admits()
-                        && other.admits()
-                        && members.stream()
-                                .noneMatch(each -> other.member(each.id()).isPresent()));
-    }
-
-    /** As {@link #contradicts}, but also finds histories that have no record of their fork. Each state must have the other's {@link #removal}. */
-    boolean isApartFrom(PeerState other) {
-        return contradicts(other) || (hasData() && other.hasData() && (disowns(other) || other.disowns(this)));
-    }
-
-    /** A leader knows every ID that its history has had. Of two other members, the one that is further ahead knows the other. */
-    private boolean disowns(PeerState other) {
-        if (removal != Removal.NONE) {
-            // A quorum that removes a member has all that this member has applied, and that member does not go on
-            // leading.
-            boolean isNewer = details.isReported()
-                    && details.writes().revision() < other.details.writes().revision();
-            return isCaughtUp() && other.member(other.self.id()).isPresent() && (isNewer || other.leads());
-        }
-        return isCaughtUp() && !knows(other) && (leads() || (other.isCaughtUp() && !other.knows(this)));
-    }
-
-    private boolean knows(PeerState other) {
-        return removal != Removal.NONE || member(other.self.id()).isPresent();
-    }
-
-    static String names(List<PeerState> states) {
-        return PeerSurvey.oneLine(
-                states.stream().map(state -> state.self.name()).collect(Collectors.joining(", ")));
-    }
-
-    public Optional<ClusterMember> member(long id) {
-        return members.stream().filter(member -> member.id() == id).findFirst();
+                && details.forks().stream().anyMatch(fork -> fork.leftBehind().contains(other.id()));
     }
 }

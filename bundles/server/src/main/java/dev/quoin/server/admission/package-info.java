@@ -1,13 +1,66 @@
 /**
  * This package looks after the membership of a member with {@code --members} or {@code --join}. {@code AutomaticMembership} is its facade.
  *
- * <p>Before a member has data, {@code ClusterSearch} finds its cluster, and a running member's {@code Admissions} makes room for it. From then
- * on, {@code OwnMembership} keeps it a voter at its current address. {@code Departures} and {@code ObsoleteData} set data aside that no longer
- * belongs to the cluster. Members learn about each other from the {@code PeerState} on their peer ports.
+ * <p>One rule says who votes: <b>a member gets a vote if a majority of the voters list its name and URL, and keeps it while they list its
+ * name.</b> A list counts only while its voter runs with it. A voter that runs without a list never agrees to a removal, and leaves an
+ * admission to the voter that decides it.
  *
- * <p>A restore, a force or a wrong disk can give listed members different histories. {@code StartCheck} keeps one ID from running twice,
- * {@code Standing} decides who serves and who gives way, and {@code OwnHistory} enforces that. {@code UnlistedVoters} lets the cluster shrink
- * with its list.
+ * <p>Members ask each other for their {@code PeerState}. An answer counts only if its token is the member's own, and its name or its IDs
+ * are those of the entry that was asked. Any other answer is silence. {@code Planner} takes a {@code View} of the answers, and returns one
+ * {@code Step} without any I/O. {@code Histories} tells it how two members' data is related. {@code ClusterSearch}, {@code Rounds} and
+ * {@code Admissions} collect the views, {@code Actions} carries out the steps, and only {@code ObsoleteData} moves data.
+ *
+ * <p>In each part of the table, the first row that applies decides. Each row has a test whose name begins with the row's label.
+ *
+ * <pre>
+ * A member without data (SearchRules)
+ * N1  another process with its name answers at its listed URL         wait
+ * N2  no answer has data, and a listed member is silent               wait
+ * N3  no answer has data, but it has set data aside                   wait
+ * N4  all report that they have no data                               propose a cluster; begin when all propose the same
+ * N5  the answers have two histories, and neither is the chosen one   wait
+ * N6  its ID has served before, or was removed                        draw another ID
+ * N7  the cluster's version is above its own                          refuse to start
+ * N8  the cluster has its ID                                          begin
+ * N9  the cluster has no leader                                       wait, and name the member to force
+ * N10 its list names no quorum of the cluster                         wait
+ * N11 otherwise                                                       ask to join
+ *
+ * A member with data, before it enters Raft and then each second (Planner)
+ * D1  it was just restored, and a cluster has run from that snapshot  set the data aside
+ * D2  it was just restored, and a cluster has its IDs and other data  refuse to start
+ * D3  a copy of it runs, and it is the second of the two              start again, and then set the data aside
+ * D4  an operator asks it to continue alone                           do so if no leader can be found
+ * D5  its history has removed it, and no quorum counts on it          end the run, and go on at R1
+ * D6  another history has all of its writes, and prevails             stop serving, and then set the data aside
+ * D7  there is another history, and its own lacks a listed majority   stand apart; after a force, go on admitting
+ * D8  its voters are no majority of the list, and it has not asked    ask before it serves
+ * D9  it has no leader, and a voter is gone for good                  wait, and name the member to force
+ * D10 the cluster has it at another URL                               announce its URL, once another member reaches it there
+ * D11 it has not caught up, or nobody connects to it                  wait
+ * D12 it is a learner that the voters' lists deny a vote              serve without a vote
+ * D13 it is a learner, and the quorum would depend on it              wait
+ * D14 it is a learner                                                 ask for its promotion
+ * D15 it leads, and V3 or V4 applies                                  take that step; hand over before its own removal
+ * D16 otherwise                                                       serve
+ *
+ * A voter that a newcomer or a learner asks (VoteRules)
+ * V1  the newcomer does not answer at its URLs                        refuse
+ * V2  the majority lists it, and a silent member has its name or URL  remove that one: at once if it has both, else after 30 s
+ * V3  the majority does not list a voter's name                       remove it if its own list lacks it too, or after 30 s of silence
+ * V4  a learner has joined by itself                                  remove it on the same conditions
+ * V5  it is a learner that has caught up                              promote it if the majority lists it, and no voter has its name
+ * V6  another learner is about to vote, or a former self has its URL  refuse for now
+ * V7  otherwise                                                       add it as a learner, if need be beyond the limit on learners
+ * No voter is removed unless the others are a connected quorum.
+ *
+ * A member that the cluster no longer counts on (Planner)
+ * R1  it has left, or never finished joining, and may join again      set the data aside
+ * R2  the cluster has removed it, and its own list has its name       set the data aside
+ * R3  it was removed otherwise                                        stop, and say why
+ * R4  its log is older than what it has acknowledged                  set the data aside if it may join again, else stop
+ * R5  it has no list, votes alone, and another history's leader calls set the data aside
+ * </pre>
  */
 @NullMarked
 package dev.quoin.server.admission;

@@ -75,7 +75,10 @@ final class ConfChangeApplier {
         String text = new String(change.context(), StandardCharsets.UTF_8);
         MembershipJson.Parsed context = MembershipJson.parse(single.type() == ConfChangeType.REMOVE_NODE ? "{}" : text);
         String refusal = rules.refusal(single.type(), single.nodeId(), context.member(), context.promote());
-        if (!refusal.isEmpty()) {
+        if (context.beyondLimit() && refusal.equals(ConfChangeRules.TOO_MANY_LEARNERS)) {
+            // etcd and earlier releases would refuse the entry, so they must start from a snapshot after it.
+            membership.versions().requestSnapshot();
+        } else if (!refusal.isEmpty()) {
             confState = raft.apply(change.refused());
             return refusal;
         }

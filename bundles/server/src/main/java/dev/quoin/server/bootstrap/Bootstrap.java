@@ -158,8 +158,7 @@ public final class Bootstrap {
         files.setForks(found.forks());
         files.setJoining(found.founds() ? List.of() : cluster.members());
         // A request that was made while the member had no data is not about the data that it gets now.
-        dependencies.disk().delete(directory.forceRequest());
-        dependencies.disk().syncDirectory(directory.root());
+        files.deleteForceRequest();
         return begin(
                 found.memberId(),
                 cluster.id(),

@@ -5,6 +5,7 @@ import static dev.quoin.gocompat.datadir.DataLayout.FORCED;
 import static dev.quoin.gocompat.datadir.DataLayout.FORKS;
 import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
 import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
+import static dev.quoin.gocompat.datadir.DataLayout.LISTED_AS;
 import static dev.quoin.gocompat.datadir.DataLayout.NEW_ID;
 
 import com.google.gson.Gson;
@@ -33,6 +34,18 @@ public final class MembershipFiles {
     private static final Gson GSON = new Gson();
 
     private final TextFiles files;
+
+    /** What the file {@code departure} says. */
+    public enum Departure {
+        NONE,
+        /** An embedded member has begun to leave its cluster. */
+        LEAVING,
+        LEFT,
+        /** An operator has chosen another history. */
+        GIVEN_UP,
+        /** The member has found that its data is no longer a member's, and the file has the reason. */
+        OBSOLETE
+    }
 
     /** What a member had applied when it was forced. A crash can leave its store and its commit index behind that. */
     public record AcceptedForce(long applied, WriteCounters writes) {
@@ -81,13 +94,42 @@ public final class MembershipFiles {
         setMembers(JOINING, members);
     }
 
-    /** Returns {@link DataLayout#LEAVING}, {@link DataLayout#LEFT}, why the data is no longer that of a member, or the empty string. */
-    public String departure() throws IOException {
-        return line(DEPARTURE);
+    /** Records the member's entry of {@code --members}. The launcher takes the member's URLs from it once the list lacks its name. */
+    public void setListedAs(String name, String peerUrl) throws IOException {
+        files.set(LISTED_AS, name + "=" + peerUrl + "\n");
     }
 
-    public void setDeparture(String departure) throws IOException {
-        files.set(DEPARTURE, departure.isEmpty() ? null : departure + "\n");
+    public Departure departure() throws IOException {
+        return switch (line(DEPARTURE)) {
+            case "" -> Departure.NONE;
+            case DataLayout.LEAVING -> Departure.LEAVING;
+            case DataLayout.LEFT -> Departure.LEFT;
+            case DataLayout.GIVEN_UP -> Departure.GIVEN_UP;
+            default -> Departure.OBSOLETE;
+        };
+    }
+
+    /** Returns why the data is no longer that of a member. */
+    public String departureReason() throws IOException {
+        return switch (departure()) {
+            case LEFT -> "the member has left its cluster";
+            case GIVEN_UP -> "an operator has given up the data";
+            default -> line(DEPARTURE);
+        };
+    }
+
+    /** Asks the next start to set the data aside, for a reason or because the member has {@link DataLayout#LEFT}. */
+    public void setObsolete(String reason) throws IOException {
+        files.set(DEPARTURE, reason + "\n");
+    }
+
+    public void clearDeparture() throws IOException {
+        files.set(DEPARTURE, null);
+    }
+
+    public void deleteForceRequest() throws IOException {
+        files.disk().delete(files.directory().forceRequest());
+        files.disk().syncDirectory(files.directory().root());
     }
 
     /** Returns the {@link DataDirectory#forceRequest} that the member has accepted, and that its next start carries out. */

@@ -21,7 +21,7 @@ public final class ConfChangeRules {
     private static final String ID_REMOVED = "membership: ID removed";
     private static final String ID_EXISTS = "membership: ID exists";
     private static final String URL_EXISTS = "membership: peerURL exists";
-    private static final String TOO_MANY_LEARNERS = "membership: too many learner members in cluster";
+    public static final String TOO_MANY_LEARNERS = "membership: too many learner members in cluster";
 
     private final Membership membership;
     private final int learnersMax;

@@ -67,6 +67,12 @@ public final class MembershipJson {
         });
     }
 
+    /** The context of a change that adds a member. Only Quoin 1.5.0 and later know {@code "beyondLimit":true}, which lifts the limit on learners. */
+    public static String addition(ClusterMember member, boolean beyondLimit) {
+        String json = member(member);
+        return beyondLimit ? json.substring(0, json.length() - 1) + ",\"beyondLimit\":true}" : json;
+    }
+
     /** Members as the peer port's {@code /members} lists them. */
     public static String members(List<ClusterMember> members) {
         return members.stream().map(MembershipJson::member).collect(Collectors.joining(",", "[", "]"));
@@ -121,6 +127,7 @@ public final class MembershipJson {
             @SerializedName("peerURLs") @Nullable List<String> peerUrls,
             @SerializedName("isLearner") boolean learner,
             @SerializedName("isPromote") boolean promote,
+            boolean beyondLimit,
             @Nullable String name,
             @SerializedName("clientURLs") @Nullable List<String> clientUrls) {
 

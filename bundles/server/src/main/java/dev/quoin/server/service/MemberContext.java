@@ -75,4 +75,9 @@ public record MemberContext(
     public ResponseHeader header() {
         return headers.at(keyValues().revision());
     }
+
+    /** Returns whether the member refuses requests as etcd's learners do. One with {@code --members} may go without a vote for long, and serves. */
+    public boolean isRestrictedLearner() {
+        return membership().learner(id()) && !options().isListed();
+    }
 }

@@ -52,8 +52,7 @@ public final class RequestPipeline {
         long electionMillis = options.raft().electionMillis();
 
         ids = new RequestIds(member.id(), clock.wallMillis());
-        guard = new Guard(
-                () -> membership.learner(member.id()), member.level(), authorizer::identity, authorizer::revoker);
+        guard = new Guard(member::isRestrictedLearner, member.level(), authorizer::identity, authorizer::revoker);
         workers = new Workers(member.dependencies().executors());
         timer = member.dependencies().executors().timer("quoin-timer");
 

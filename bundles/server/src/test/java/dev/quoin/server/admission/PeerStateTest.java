@@ -56,7 +56,8 @@ class PeerStateTest {
         PeerSurvey survey = new PeerSurvey(
                 request -> CompletableFuture.completedFuture(new PeerResponse(503, Map.of(), body.getBytes(UTF_8))),
                 Duration.ofSeconds(1));
-        assertThat(survey.ask(SELF.peerUrls(), 0).join().get(0).isStarting()).isEqualTo(starting);
+        assertThat(survey.ask(SELF.peerUrls(), 0).join().get(0).kind())
+                .isEqualTo(starting ? PeerSurvey.Answer.Kind.STARTING : PeerSurvey.Answer.Kind.STRANGER);
     }
 
     @Seeded

@@ -1,9 +1,14 @@
 package dev.quoin.settings.flags;
 
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.gocompat.net.MemberList;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
 
 /** The defaults that follow from {@code --members} and {@code --name}. A flag that the user has set keeps its value. */
@@ -35,13 +40,27 @@ public final class ListedDefaults {
         } catch (FlagValueException e) {
             throw new FlagValueException("invalid --members: " + e.getMessage());
         }
-        String url = list.peerUrls().get(settings.text("name"));
+        String name = settings.text("name");
+        String url = (list.peerUrls().containsKey(name) ? list : formerEntry(name))
+                .peerUrls()
+                .get(name);
         if (url == null) {
             throw new FlagValueException(
                     "--name is " + Quoted.text(settings.text("name")) + ", but --members lists only "
                             + String.join(", ", list.peerUrls().keySet()));
         }
         return url;
+    }
+
+    /** A member that a shorter list leaves out keeps the URLs of its last entry, and votes until the cluster removes it. */
+    private MemberList formerEntry(String name) {
+        String directory = settings.text("data-dir").isEmpty() ? name + ".etcd" : settings.text("data-dir");
+        try {
+            return MemberList.parse(
+                    Files.readString(Path.of(directory, DataLayout.MEMBER, DataLayout.SNAP, DataLayout.LISTED_AS)));
+        } catch (IOException | InvalidPathException | FlagValueException e) {
+            return MemberList.NONE;
+        }
     }
 
     private String clientUrl(String peerUrl, boolean tls) throws FlagValueException {

@@ -53,7 +53,7 @@ class ListedMembersTest extends ClusterFixture {
     }
 
     @Test
-    void copiesWithPeerTlsAndAuthenticationReplaceALostDiskAndAdmitNoUnlistedMember() throws Exception {
+    void copiesWithPeerTlsAndAuthenticationReplaceALostDiskAndGiveAnUnlistedMemberNoVote() throws Exception {
         LoopbackCertificate peers = LoopbackCertificate.create(directory, "peers");
         List.of("a", "b", "c").forEach(name -> urls.put(name, secureUrl()));
         Function<String, MemberBuilder> secured =
@@ -74,11 +74,15 @@ class ListedMembersTest extends ClusterFixture {
         assertThat(await(a.checkReadiness())).isEmpty();
 
         urls.put("d", secureUrl());
-        EmbeddedMember unlisted = closedLater(secured.apply("d").start());
-        awaitReason(unlisted, "authentication is enabled");
-        assertThat(Host.get(unlisted, "/livez")).contains(" 200 ");
-        assertThat(Host.get(unlisted, "/readyz")).contains(" 503 ");
-        assertThat(names(a.client())).containsExactly("a", "b", "c");
+        EmbeddedMember unlisted = ready(secured.apply("d").client(client -> client.credentials("root", "ripe-plum")));
+        await(unlisted.client().put("k", "w"));
+        assertThat(Host.get(unlisted, "/readyz")).contains(" 200 ");
+        assertThat(Program.output("etcdctl", endpoint, "--user=root:ripe-plum", "member", "list")
+                        .lines())
+                .filteredOn(line -> line.endsWith("true"))
+                .singleElement()
+                .asString()
+                .contains(", d, ");
     }
 
     @Test

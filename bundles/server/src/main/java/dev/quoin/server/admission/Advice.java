@@ -1,0 +1,138 @@
+package dev.quoin.server.admission;
+
+import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.gocompat.os.ShellWords;
+import dev.quoin.server.admission.Histories.Relation;
+import dev.quoin.server.admission.View.Mode;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.MemberIds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Writes the messages that describe other members, or that print a command. One that asks to give up data shows both sides. */
+final class Advice {
+    private Advice() {}
+
+    /** Returns where the cluster differs from the list although the member serves, or the empty string. */
+    static String warning(View view) {
+        PeerState own = view.own();
+        if (view.mode() != Mode.LIST || !own.isCaughtUp()) {
+            return "";
+        }
+        List<String> warnings = new ArrayList<>();
+        if (own.self().learner() && VoteRules.isDenied(view, own)) {
+            warnings.add("this member serves without a vote, because "
+                    + VoteRules.runningNamesake(view, own)
+                            .map(other -> other.describe() + " has its name. Stop that member")
+                            .orElseGet(() -> "no majority of the voters list its name and URL. Restart them with a"
+                                    + " --members that does, or run " + etcdctl(view, "promote", own.id())));
+        }
+        List<ClusterMember> unlisted = own.voters().stream()
+                .filter(voter -> !VoteRules.keeps(view, own.listed(), voter))
+                .toList();
+        for (ClusterMember voter : unlisted) {
+            warnings.add("the quorum still counts " + voter.describe()
+                    + ", which --members does not list. Restart it and"
+                    + " a majority of the voters with this list, or run " + etcdctl(view, "remove", voter.id()));
+        }
+        List<PeerState> others = view.otherHistories();
+        if (!others.isEmpty()) {
+            warnings.add("the data of " + names(others) + " is of another cluster");
+        }
+        return String.join("; ", warnings);
+    }
+
+    private static String etcdctl(View view, String change, long id) {
+        String endpoints = view.own().voters().stream()
+                .filter(view::isConnected)
+                .flatMap(voter -> voter.clientUrls().stream())
+                .collect(Collectors.joining(","));
+        return "'etcdctl --endpoints " + ShellWords.quote(endpoints) + " member " + change + " " + MemberIds.hex(id)
+                + "'";
+    }
+
+    /** Says why a member stands apart from these others, which are none if only another history's leader has called. */
+    static String apart(View view, List<PeerState> others) {
+        PeerState own = view.own();
+        if (others.isEmpty()) {
+            return "it serves no client, because " + view.memory().otherLeader();
+        }
+        List<PeerState> different = others.stream()
+                .filter(other -> view.relation(other) == Relation.DIFFERENT)
+                .toList();
+        String problem = "its data is of another cluster than that of " + names(others) + ", so it serves no client. ";
+        return different.isEmpty()
+                ? problem + "One side has all writes of the other, so the members resolve that by themselves"
+                : problem + choice(own, different) + ". To keep this member's data instead, run "
+                        + different.stream()
+                                .map(other -> givingUp(other) + " on " + other.name())
+                                .collect(Collectors.joining(" and "))
+                        + ", and restart there";
+    }
+
+    static String secondRestore(PeerState own, PeerState other) {
+        return "this member was restored, but " + other.name() + " runs a cluster with the same IDs and other data. "
+                + choice(own, List.of(other)) + ". To go back to the snapshot, stop all members and restore it on each";
+    }
+
+    private static String choice(PeerState own, List<PeerState> others) {
+        return "This member is " + side(own) + ". The other side is " + sides(others)
+                + ". To set this member's data aside and join the other side, run " + givingUp(own) + " and restart it";
+    }
+
+    private static String givingUp(PeerState member) {
+        String file = String.join("/", DataLayout.MEMBER, DataLayout.SNAP, DataLayout.DEPARTURE);
+        return "'echo " + DataLayout.GIVEN_UP + " > " + path(member, file) + "'";
+    }
+
+    static Step lostQuorum(String loss, List<PeerState> survivors) {
+        PeerState newest = Collections.max(
+                survivors,
+                Comparator.comparingLong(PeerState::revision)
+                        .thenComparingLong(state -> state.details().logTerm())
+                        .thenComparingLong(state -> state.details().logIndex())
+                        .thenComparing(PeerState::name, Comparator.reverseOrder()));
+        return Obstacle.LOST_QUORUM.with(
+                loss, path(newest, DataLayout.FORCE_REQUEST), names(List.of(newest)), sides(survivors));
+    }
+
+    static String copyOf(PeerState original) {
+        return "the data directory is a copy of that of " + original.self().describe() + ", which is running";
+    }
+
+    static String removedByList(View view) {
+        return view.mode() == Mode.LIST
+                ? "--members no longer lists its name"
+                : "it was silent, and the other members' --members did not list its name, or gave its place to a new"
+                        + " member. To keep a member, add it to their list";
+    }
+
+    static String side(PeerState member) {
+        String revision = member.details().isReported() ? "revision " + member.revision() : "an unknown revision";
+        return PeerSurvey.oneLine(
+                member.name() + " at " + String.join(",", member.self().peerUrls()) + " with cluster ID "
+                        + MemberIds.hex(member.clusterId()) + " and " + revision);
+    }
+
+    static String sides(List<PeerState> members) {
+        return members.stream().map(Advice::side).collect(Collectors.joining("; "));
+    }
+
+    static String names(List<PeerState> members) {
+        return PeerSurvey.oneLine(members.stream().map(PeerState::name).collect(Collectors.joining(", ")));
+    }
+
+    static String describe(List<ClusterMember> members, String separator) {
+        return members.stream().map(ClusterMember::describe).collect(Collectors.joining(separator));
+    }
+
+    /** Returns the path of a file in a member's data directory, as a word for a shell. */
+    static String path(PeerState member, String file) {
+        String request = member.details().forceRequest();
+        String directory = request.substring(0, Math.max(0, request.length() - DataLayout.FORCE_REQUEST.length()));
+        return ShellWords.quote(PeerSurvey.oneLine(directory + file));
+    }
+}

@@ -1,0 +1,48 @@
+package dev.quoin.server.admission;
+
+import java.text.MessageFormat;
+
+/** What a member can wait for, with the text for its operator. */
+enum Obstacle {
+    NAME_IN_USE("{0} has this member's name, and is running"),
+    LISTED_MEMBER_SILENT("a cluster is bootstrapped only when all listed members report that they have no data; {0}"),
+    DATA_SET_ASIDE(
+            "no listed member has data, but {0} has. To go on with it, stop this member, delete the directory"
+                    + " member beside it, rename it to member, and delete snap/departure in it. To begin an empty cluster, move it away"),
+    TWO_HISTORIES("the listed members belong to different clusters: {0}. Their pages /readyz say how to choose one"),
+    NO_QUORUM_LISTED("this member's --members does not name a quorum of the cluster of {0}, so that may be another"
+            + " environment's; its voters are {1}"),
+    NOBODY_ADMITS("no voting member with --members admits others; see their pages /readyz"),
+    LOST_QUORUM(
+            "the cluster has no leader, and {0}. If a majority of the voters is gone for good, run 'touch {1}' on {2},"
+                    + " which has the newest data of the running members ({3}); writes that it has not received are lost"),
+    NOT_ASKED("it is asking the listed members that its cluster lacks"),
+    NOT_CAUGHT_UP("it has not caught up with a leader"),
+    NOT_REACHED("no other member connects to {0}"),
+    UNUSABLE_URL("the other members could not use {0}; correct --initial-advertise-peer-urls"),
+    URL_IN_USE("{0} still has this member's peer URL; start it elsewhere, or remove it"),
+    VOTERS_ABSENT(
+            "it is a learner, and cannot be promoted while {0} does not connect to it. Start that member, and check"
+                    + " that it can reach this one; if it is gone for good, remove it, or take it out of --members"),
+    UNREACHABLE("{0} cannot reach this member at {1}"),
+    UNKNOWN_ID("its ID is no member's"),
+    NO_MAJORITY("a majority of the voters must run with a --members that lists this member's name and URL"),
+    NOT_REPLACED(
+            "{0} has this member's name or peer URL. It is replaced when it has been silent for 30 s, a majority of"
+                    + " the voters list this member, and the others are a quorum"),
+    JOINING_FIRST("{0} is joining first"),
+    NO_LEARNERS("a cluster of version 3.3 has no learners; raise --compatibility-level"),
+    TOO_MANY_LEARNERS("too many learner members in cluster; {0} must first be promoted or removed. With --members, more"
+            + " can join while all members run Quoin 1.5.0 or later"),
+    UNKNOWN_REMOVAL("it is asking the other members why it was removed");
+
+    private final String pattern;
+
+    Obstacle(String text) {
+        pattern = text.replace("'", "''");
+    }
+
+    Step.Wait with(String... details) {
+        return new Step.Wait(this, MessageFormat.format(pattern, (Object[]) details));
+    }
+}
