@@ -16,6 +16,7 @@ import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.itests.support.Await;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.fixture.KeptBackend;
+import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.raft.WalSource;
 import java.lang.reflect.InvocationHandler;
@@ -137,6 +138,47 @@ final class LogOnDiskTest {
         again.ready.get(60, TimeUnit.SECONDS);
         assertThat(again.hash()).isEqualTo(hash);
         assertThat(startedWith).singleElement().matches(bytes -> bytes <= CACHE_BYTES + LARGE.length());
+    }
+
+    @Test
+    void theWalThatIsKeptForFollowersYieldsToAShortDiskAndTheCheckpointStays() throws Exception {
+        WiredMember alone = start("a", "a=http://a:1", new CrashableDisk(), own -> own);
+        alone.ready.get(60, TimeUnit.SECONDS);
+        putLarge(alone);
+        alone.member.consensus().snapshots().checkpoint(alone.member.loop(), (bytes, total) -> true);
+        assertThat(files(alone, "wal", ".wal")).isGreaterThanOrEqualTo(PUTS);
+
+        alone.stalling.usableBytes(200L << 20);
+        alone.member.consensus().snapshots().purgeSoon();
+        Await.until("only the segments of --max-wals", () -> files(alone, "wal", ".wal") == 5);
+        assertThat(files(alone, "snap", ".checkpoint")).isOne();
+    }
+
+    @Test
+    void theNextMemberOfTheProcessIsLeftAllEntriesSinceTheSnapshot() throws Exception {
+        List<Object> left = new ArrayList<>();
+        WiredMember alone = start("a", "a=http://a:1", new CrashableDisk(), own -> {
+            WriteAheadLogs logs = wrap(WriteAheadLogs.class, own.logs(), (method, arguments) -> {
+                if (method.equals("leaveOpen")) {
+                    left.addAll((List<?>) arguments[0]);
+                }
+            });
+            return copy(own, own.rafts(), logs, own.logReaders(), own.images());
+        });
+        alone.ready.get(60, TimeUnit.SECONDS);
+        ((MapStore) alone.member.state().store()).pretendSize(64 << 20);
+        putLarge(alone);
+        Await.until("a short log on the heap", () -> ask(alone, Raft::firstIndex) > 1);
+        members.remove(0).member.close(NextMember.AT_ONCE);
+
+        assertThat(left.stream().map(entry -> ((Entry) entry).index()))
+                .isEqualTo(LongStream.rangeClosed(1, alone.applied()).boxed().toList());
+    }
+
+    private static long files(WiredMember member, String directory, String suffix) {
+        return member.disk.list(Path.of("/a/member", directory)).stream()
+                .filter(name -> name.endsWith(suffix))
+                .count();
     }
 
     @Test

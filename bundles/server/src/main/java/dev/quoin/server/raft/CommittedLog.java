@@ -28,7 +28,7 @@ public final class CommittedLog {
     static final Threshold CACHE_BYTES = Threshold.bytes("log-cache", 8 << 20);
 
     /** What the cache may grow to for a reader that cannot be served from the WAL. */
-    private static final long HELD_CACHE_BYTES = MemberJvm.heapBytes() / 8;
+    static final long HELD_CACHE_BYTES = MemberJvm.heapBytes() / 8;
 
     /** However small the store is, etcd's default number of entries before a snapshot is supplied, up to this size. */
     private static final long DEFAULT_CATCH_UP_ENTRIES = 5_000;
@@ -46,12 +46,14 @@ public final class CommittedLog {
     /** Where the floor would be without the holds. */
     private long unneeded;
 
+    private long snapshotIndex;
     private long heldBytesMax = HELD_BYTES_MIN;
 
     /** @param catchUpEntries how many entries before a snapshot are supplied, if the operator has chosen that */
     public CommittedLog(SnapshotMetadata start, OptionalLong catchUpEntries, Clock clock) {
         this.catchUpEntries = catchUpEntries;
         this.blocks = new EntryBlocks(start.index(), start.term());
+        this.snapshotIndex = start.index();
         this.holds = new LogHolds(clock);
     }
 
@@ -70,11 +72,13 @@ public final class CommittedLog {
     /** Continues after a snapshot from the leader. What the WAL has before it may never have been committed. */
     synchronized void restartAfter(SnapshotMetadata snapshot) {
         blocks.restartAfter(snapshot.index(), snapshot.term());
+        snapshotIndex = snapshot.index();
     }
 
     /** Gives up the entries before a saved snapshot that would cost a follower more than the store does. */
     public synchronized void snapshotSaved(long index, long storeBytes) {
         blocks.endBlock();
+        snapshotIndex = Math.max(snapshotIndex, index);
         heldBytesMax = Math.max(HELD_BYTES_MIN, 2 * storeBytes);
         long asEtcd = Math.max(index - DEFAULT_CATCH_UP_ENTRIES, blocks.endLeaving(DEFAULT_CATCH_UP_BYTES));
         giveUpTo(
@@ -100,6 +104,11 @@ public final class CommittedLog {
     /** Gives up a block that cannot be read, and all before it. */
     synchronized void unreadable(EntryBlock block) {
         blocks.dropTo(block.last());
+    }
+
+    /** The index of the newest snapshot that was saved or received. */
+    synchronized long snapshotIndex() {
+        return snapshotIndex;
     }
 
     /** The last index that will never be read from the WAL. */

@@ -2,7 +2,6 @@ package dev.quoin.server.raft;
 
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
-import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -181,9 +180,9 @@ public final class LogWriter {
      * the postponed hard state is not written: that thread holds the monitor, and may still write to the file.
      *
      * @param othersEnded whether all other threads that write the log have ended
-     * @param left the state machine whose durable entries are left to the next member instance, or null
+     * @param left the newest durable entries, which are left to the next member instance, or null
      */
-    void close(boolean othersEnded, @Nullable Raft left) throws IOException {
+    void close(boolean othersEnded, @Nullable List<Entry> left) throws IOException {
         executor.close();
         if (!othersEnded || !executor.ended()) {
             return;
@@ -192,7 +191,7 @@ public final class LogWriter {
             try {
                 flush();
                 if (left != null) {
-                    log.leaveOpen(left.entries(left.firstIndex(), left.stable() + 1));
+                    log.leaveOpen(left);
                 }
             } finally {
                 log.close();

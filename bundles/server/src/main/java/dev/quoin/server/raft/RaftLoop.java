@@ -3,6 +3,7 @@ package dev.quoin.server.raft;
 import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfState;
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
@@ -12,6 +13,7 @@ import dev.quoin.api.raft.RaftRole;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -297,8 +299,9 @@ public final class RaftLoop {
     public boolean close(boolean another) throws IOException {
         boolean applied = applyLoop.close();
         executor.close();
+        List<Entry> left = another && executor.ended() ? source.sinceSnapshot(raft) : null;
         source.close();
-        logWriter.close(executor.ended(), another ? raft : null);
+        logWriter.close(executor.ended(), left);
         return applied && executor.ended();
     }
 

@@ -200,6 +200,27 @@ public final class WalSource implements LogSource {
         };
     }
 
+    /**
+     * Returns the newest durable entries, back to the last snapshot if the heap has room for them. The next member of this process
+     * then need not open the WAL again. Called after Raft's thread has ended.
+     */
+    List<Entry> sinceSnapshot(Raft raft) {
+        long first = raft.firstIndex();
+        long next = log.snapshotIndex() + 1;
+        List<Entry> entries = new ArrayList<>();
+        boolean fits = reader != null && log.bytesBetween(next - 1, first - 1) <= CommittedLog.HELD_CACHE_BYTES;
+        while (fits && next < first) {
+            EntryBlock block = log.blockOf(next);
+            if (block == null || block.last() >= first || !entries.addAll(read(block))) {
+                entries.clear();
+                break;
+            }
+            next = block.last() + 1;
+        }
+        entries.addAll(raft.entries(first, raft.stable() + 1));
+        return entries;
+    }
+
     /** Ends the holds and the reads of followers that need them no longer. */
     void tick(Raft raft) {
         log.tick(raft.leader() == Raft.NONE ? Map.of() : raft.status().progress());

@@ -2,7 +2,6 @@ package dev.quoin.server.snapshot;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StateStore.Checkpoint.Watcher;
 import dev.quoin.api.env.ByteSource;
@@ -11,20 +10,16 @@ import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Store;
-import dev.quoin.api.wal.SnapshotMark;
-import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.concurrent.MemberExecutors;
-import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
-import dev.quoin.server.raft.CommittedLog;
 import dev.quoin.server.raft.LogWriter;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.WalSource;
+import dev.quoin.server.snapshot.SnapshotWriter.Job;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,43 +28,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot after so many applied entries or bytes of log, and a checkpoint with some of them. A checkpoint may take minutes,
- * so it has its own thread, and snapshots go on meanwhile.
- *
- * <p>This order is safe against a crash at any point: sync the store and the {@code .snap} file; write the WAL's
- * snapshot record; write the checkpoint, if one is due; release WAL segments.
+ * Takes a snapshot after so many applied entries or bytes of log, and a checkpoint with some of them. It pins their state on the apply
+ * thread, and {@link SnapshotWriter} writes it.
  */
 public final class SnapshotTaker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
     private static final byte[] NO_TREE = {};
-    private static final int WAITING_MAX = 100;
     private static final long CHECKPOINT_AFTER_MILLIS = 10_000;
 
     private final SnapshotSettings settings;
-    private final MemberDependencies dependencies;
     private final Supplier<StateStore> store;
     private final Supplier<V2Store> tree;
     private final Supplier<MvccStore> keyValues;
     private final Checkpoints checkpoints;
     private final LogWriter log;
-    private final CommittedLog committed;
-    private final LogRelease release;
+    private final SnapshotWriter writer;
     private final Consumer<Throwable> failed;
-    private final MemberExecutors.Pool worker;
-    private final MemberExecutors.Pool checkpointWorker;
     private final MemberExecutors.Timer timer;
 
     private final CheckpointRule checkpointRule;
-    private final CheckpointSaver checkpointSaver;
     private final long startCommit;
     private long snapshotIndex;
 
     /** What this member had written to its log when the last snapshot began. Apply thread only. */
     private long logBytesAtSnapshot;
-
-    /** The log has all entries after this index. */
-    private volatile long logCompleteFrom;
 
     /** The last applied entry and its configuration. */
     private volatile SnapshotMetadata applied;
@@ -77,16 +60,7 @@ public final class SnapshotTaker implements AutoCloseable {
     /** Whether {@link #cutLog()} has asked for a snapshot that has not begun yet. Apply thread only. */
     private boolean cutRequested;
 
-    private volatile @Nullable Snapshot latest;
-    private volatile boolean saving;
-
-    /** Set from the pinning of a checkpoint's state on. Until it is cleared, no WAL segment or {@code .snap} file is spare. */
-    private volatile boolean checkpointing;
-
     private volatile boolean closed;
-
-    /** At most one purge waits, so that purges cannot fill the worker's queue while the disk is slow. */
-    private final AtomicBoolean purgeQueued = new AtomicBoolean();
 
     /**
      * @param start the snapshot that the member started from
@@ -109,41 +83,28 @@ public final class SnapshotTaker implements AutoCloseable {
             Consumer<Throwable> failed)
             throws IOException {
         this.settings = settings;
-        this.dependencies = dependencies;
         this.store = store;
         this.tree = tree;
         this.keyValues = keyValues;
         this.checkpoints = checkpoints;
         this.log = log;
-        this.committed = readers.log();
-        this.release = new LogRelease(
-                log,
-                readers,
-                checkpoints,
-                store,
-                new FreeSpace(dependencies.disk(), settings.directory()),
-                settings.maxWals());
         this.logBytesAtSnapshot = -startLogBytes;
         this.startCommit = startCommit;
         this.snapshotIndex = start.index();
-        this.logCompleteFrom = start.index();
         this.applied = start;
-        this.latest = start.index() == 0 ? null : new Snapshot(start, NO_TREE);
         this.failed = failed;
         this.checkpointRule = new CheckpointRule(
                 store,
                 log::bytesWritten,
                 CheckpointRule.bytesOfOlderSegments(dependencies.disk(), settings.directory()));
-        this.checkpointSaver = new CheckpointSaver(
-                checkpoints, checkpointRule, store, log, new FreeSpace(dependencies.disk(), settings.directory()));
-        this.worker = dependencies.executors().pool("quoin-snapshot", 1, WAITING_MAX);
-        this.checkpointWorker = dependencies.executors().pool("quoin-checkpoint-writer", 1, 1);
+        this.writer = new SnapshotWriter(
+                settings, dependencies, store, checkpoints, checkpointRule, log, readers, start, failed);
         this.timer = dependencies.executors().timer("quoin-checkpoint");
     }
 
     /** The newest saved snapshot, without data; null before the first. */
     public @Nullable Snapshot latest() {
-        return latest;
+        return writer.latest();
     }
 
     /** A snapshot of the applied state for Raft, without data; null before the first entry. {@link SnapshotSender} sends the data. */
@@ -155,9 +116,9 @@ public final class SnapshotTaker implements AutoCloseable {
     /** Takes a snapshot at the applied index if one is due. The apply thread, between two groups of entries. */
     public void applied(long index, long term, ConfState confState) {
         applied = new SnapshotMetadata(confState, index, term);
-        boolean mayCheckpoint = !checkpointing;
+        boolean mayCheckpoint = !writer.checkpointing();
         boolean cut = cutRequested && mayCheckpoint;
-        if (saving || index <= snapshotIndex || !(cut || due(index))) {
+        if (writer.saving() || index <= snapshotIndex || !(cut || due(index))) {
             return;
         }
         LOG.atInfo()
@@ -173,7 +134,6 @@ public final class SnapshotTaker implements AutoCloseable {
             pinned =
                     cut || (mayCheckpoint && checkpointRule.due()) ? store.get().pin() : null;
         } catch (BackendException e) {
-            saving = true;
             failed.accept(e);
             return;
         }
@@ -183,7 +143,8 @@ public final class SnapshotTaker implements AutoCloseable {
                 saveFailed(snapshot, failure);
             }
         });
-        begin(new Job(snapshot, new AtomicReference<>(json), cut, pinned, false, outcome));
+        began(index);
+        writer.begin(new Job(snapshot, new AtomicReference<>(json), cut, pinned, false, outcome));
     }
 
     /** Asks for a snapshot with a checkpoint, so that no member has to replay the entries before it. The apply thread. */
@@ -210,7 +171,7 @@ public final class SnapshotTaker implements AutoCloseable {
 
     /** Stops the member, unless a newer snapshot from the leader has replaced the store that was being read. */
     private void saveFailed(SnapshotMetadata snapshot, Throwable e) {
-        Snapshot newest = latest;
+        Snapshot newest = latest();
         if (newest != null && newest.index() > snapshot.index()) {
             LOG.atWarn().setCause(e).log("abandoned a local snapshot: the leader sent a newer one");
         } else {
@@ -233,27 +194,12 @@ public final class SnapshotTaker implements AutoCloseable {
     /** Continues from an installed snapshot of the leader. The apply thread. */
     public void installed(Snapshot snapshot, RaftLoop loop) throws IOException {
         began(snapshot.index());
-        logCompleteFrom = snapshot.index();
         applied = snapshot.metadata();
-        latest = new Snapshot(snapshot.metadata(), NO_TREE);
         checkpointRule.saved(log.bytesWritten());
-        releaseSoon(snapshot.index());
-        purgeSoon();
+        writer.installed(snapshot.metadata());
         if (checkpoints.newest() != snapshot.index()) {
             checkpointSoon(loop);
         }
-    }
-
-    /** Queues the deletion of the WAL's segments before the newest snapshot, for a member without checkpoints. Any thread. */
-    public void releaseLogSoon() {
-        Snapshot newest = latest;
-        if (newest != null && !checkpointing) {
-            releaseSoon(newest.index());
-        }
-    }
-
-    private void releaseSoon(long index) {
-        worker.execute(() -> SafeCaller.run(() -> release.upTo(index), failed::accept));
     }
 
     /** Schedules a checkpoint if the newest one is still etcd's database. Called once, when the member is opened. */
@@ -278,25 +224,14 @@ public final class SnapshotTaker implements AutoCloseable {
         });
     }
 
-    /** Queues the deletion of old {@code .snap} files. Any thread. */
+    /** Queues the deletion of old {@code .snap} files, and of the WAL segments that no reader may keep any longer. Any thread. */
     public void purgeSoon() {
-        Runnable task = () -> {
-            purgeQueued.set(false);
-            if (!checkpointing) {
-                purge();
-            }
-        };
-        if (purgeQueued.compareAndSet(false, true) && !worker.execute(task)) {
-            purgeQueued.set(false);
-        }
+        writer.purgeSoon();
     }
 
-    private void purge() {
-        try {
-            dependencies.snapshots().purge(settings.directory().snap(), settings.maxSnapshots(), checkpoints.newest());
-        } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("failed to purge snapshot files");
-        }
+    /** Queues the deletion of the WAL's segments before the newest snapshot, for a member without checkpoints. Any thread. */
+    public void releaseLogSoon() {
+        writer.releaseLogSoon();
     }
 
     /** Waits for a snapshot in progress, for a bounded time. */
@@ -304,8 +239,7 @@ public final class SnapshotTaker implements AutoCloseable {
     public void close() {
         closed = true;
         timer.close();
-        worker.close();
-        checkpointWorker.close();
+        writer.close();
     }
 
     /**
@@ -326,7 +260,7 @@ public final class SnapshotTaker implements AutoCloseable {
      */
     private void beginCheckpoint(boolean required, CompletableFuture<Boolean> outcome) {
         SnapshotMetadata point = applied;
-        boolean busy = saving || checkpointing;
+        boolean busy = writer.saving() || writer.checkpointing();
         PinnedState state = null;
         try {
             if (!busy && hasYoungCheckpoint()) {
@@ -342,9 +276,10 @@ public final class SnapshotTaker implements AutoCloseable {
             outcome.complete(false);
             return;
         }
-        Snapshot newest = latest;
+        Snapshot newest = latest();
         boolean named = newest != null && newest.index() == point.index();
-        begin(new Job(
+        began(point.index());
+        writer.begin(new Job(
                 point, new AtomicReference<>(named ? null : state.tree()), false, state.pinned(), required, outcome));
     }
 
@@ -352,91 +287,8 @@ public final class SnapshotTaker implements AutoCloseable {
     private boolean hasYoungCheckpoint() throws IOException {
         long newest = checkpoints.newest();
         return newest > 0
-                && newest >= logCompleteFrom
+                && newest >= writer.logCompleteFrom()
                 && checkpointRule.coversVolatile()
                 && !checkpoints.newestNeedsDigest();
-    }
-
-    /**
-     * A snapshot, a checkpoint, or both.
-     *
-     * @param json the v2 tree, or null if the snapshot is saved already. It is cleared once written, so that a long checkpoint
-     *     does not keep its old nodes on the heap
-     * @param cut whether no follower may be sent the entries before the snapshot
-     * @param pinned the state for the checkpoint, or null for none
-     * @param required whether the checkpoint must succeed even for a durable store
-     */
-    private record Job(
-            SnapshotMetadata point,
-            AtomicReference<@Nullable ByteSource> json,
-            boolean cut,
-            @Nullable BackendSnapshot pinned,
-            boolean required,
-            CompletableFuture<Boolean> outcome) {}
-
-    /** The apply thread. */
-    private void begin(Job job) {
-        saving = true;
-        if (job.pinned() != null) {
-            checkpointing = true;
-        }
-        began(job.point().index());
-        worker.execute(() -> {
-            boolean saved = SafeCaller.run(() -> save(job), job.outcome()::completeExceptionally);
-            BackendSnapshot pinned = job.pinned();
-            if (pinned != null && !(saved && checkpointWorker.execute(() -> checkpoint(job, pinned)))) {
-                pinned.close();
-                checkpointing = false;
-            }
-            saving = false;
-        });
-    }
-
-    private void save(Job job) throws IOException {
-        SnapshotMetadata snapshot = job.point();
-        ByteSource json = job.json().getAndSet(null);
-        if (json == null) {
-            return;
-        }
-        store.get().commit(Durability.SYNCED);
-        dependencies.snapshots().save(settings.directory().snap(), snapshot, json);
-        ConfState confState = settings.markWithConfState() ? snapshot.confState() : null;
-        log.saveMark(new SnapshotMark(snapshot.index(), snapshot.term(), confState));
-        Snapshot newest = latest;
-        if (newest != null && newest.index() > snapshot.index()) {
-            return;
-        }
-        committed.snapshotSaved(snapshot.index(), store.get().sizeInUse());
-        if (job.cut()) {
-            committed.giveUpTo(snapshot.index());
-        }
-        latest = new Snapshot(snapshot, NO_TREE);
-        LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot");
-        if (!checkpointing) {
-            // A switch may end in an engine that is not durable, and relies on the checkpoint that it began with.
-            // Read before hasRoom(), which sees that engine once the switch has ended.
-            boolean moving = store.get().moving();
-            release.afterSnapshot(snapshot.index(), checkpointSaver.hasRoom(0) || moving);
-            purge();
-        }
-    }
-
-    private void checkpoint(Job job, BackendSnapshot pinned) {
-        long index = job.point().index();
-        boolean saved = SafeCaller.run(
-                () -> {
-                    try (pinned) {
-                        if (index < logCompleteFrom) {
-                            return;
-                        }
-                        boolean moving = store.get().moving();
-                        boolean required = job.required() || !store.get().durable();
-                        release.afterSnapshot(index, checkpointSaver.trySave(index, pinned, required) || moving);
-                    }
-                    purge();
-                },
-                job.outcome()::completeExceptionally);
-        checkpointing = false;
-        job.outcome().complete(saved);
     }
 }

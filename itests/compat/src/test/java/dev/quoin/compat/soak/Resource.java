@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 enum Resource {
     /** What the kernel cannot reclaim. The compilers still add code after the first third of an hour. */
     ANONYMOUS_MEMORY("anonymous memory, MiB", 16),
-    /** The log in memory rises and falls by up to 32 MiB, so the times of the samples move the mean of a period by up to 8 MiB. */
+    /** The log on the heap takes up to 8 MiB, and is empty after a restart. */
     LIVE_HEAP("live heap, MiB", 10),
     /** The caches of values grow and shrink in steps of 2 MiB. */
     DIRECT_MEMORY("direct memory, MiB", 4),
