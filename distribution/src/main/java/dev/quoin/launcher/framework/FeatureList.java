@@ -127,7 +127,7 @@ public final class FeatureList {
             throw new Refusal(
                     Form.FATAL,
                     "the distribution has no bundle " + Quoted.text(bundle)
-                            + " to leave out; give the name that quoin bundles shows, as in -wal");
+                            + " to leave out; give its name without \"dev.quoin.\", as in -wal");
         }
         return urls;
     }

@@ -29,12 +29,13 @@ public final class BundleStates {
         this.added = added;
     }
 
-    /** The bundles of the product, those installed by command and those with a failed component; or all. */
+    /** The bundles of the product, plugins, those installed by command and those with a failed component; or all. */
     public List<BundleState> list(boolean all) {
         Map<String, List<String>> failed = failures.look();
         return bundles.list(true).stream()
                 .filter(bundle -> all
                         || InstalledBundles.isOurs(bundle)
+                        || InstalledBundles.isPlugin(bundle)
                         || added.test(bundle)
                         || failed.containsKey(InstalledBundles.name(bundle)))
                 .map(bundle -> of(bundle, failed.getOrDefault(InstalledBundles.name(bundle), List.of())))
