@@ -11,6 +11,7 @@
     <module>jsonfilter</module>
     <module>apikeys</module>
     <module>redis</module>
+    <module>slowwal</module>
     <module>my-etcd</module>
   </modules>
   <properties>

@@ -1,0 +1,123 @@
+package dev.quoin.itests.osgi;
+
+import static dev.quoin.itests.support.OwnProviders.REPLACEMENT;
+import static dev.quoin.itests.support.OwnProviders.WRAPPER;
+import static dev.quoin.itests.support.OwnProviders.WRAPPER_LINE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quoin.itests.support.OwnProviders;
+import dev.quoin.itests.support.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A wrapper and a replacement of the WAL under Karaf's own commands. */
+@Tag("felix")
+@Tag("long")
+@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
+final class KarafCoreServicesTest {
+    private static final Path KAR = Path.of(System.getProperty("quoin.kar")).normalize();
+
+    private final int port = Ports.free();
+    private final Client client = new Client(port);
+    private final List<String> written = new ArrayList<>();
+    private KarafContainer karaf;
+    private OwnProviders providers;
+
+    @BeforeEach
+    void start(@TempDir Path home, @TempDir Path jars) throws Exception {
+        providers = new OwnProviders(jars);
+        karaf = KarafContainer.unpacked(home);
+        karaf.configure(
+                MemberSettings.ENDPOINT,
+                Map.of(
+                        "listen-client-urls", "http://127.0.0.1:" + port,
+                        "listen-peer-urls", "http://127.0.0.1:" + Ports.free()));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        karaf.close();
+    }
+
+    @Test
+    void installedByCommandAfterQuoin() throws Exception {
+        karaf.deploy(KAR);
+        assertServesOn();
+
+        karaf.shell("bundle:install -s " + providers.wrapper().toUri());
+        assertServesOn(WRAPPER);
+        assertThat(karaf.log()).contains(WRAPPER_LINE);
+        karaf.shell("bundle:install -s " + providers.replacement().toUri());
+        assertServesOn(WRAPPER, REPLACEMENT);
+
+        restart();
+        assertServesOn(WRAPPER, REPLACEMENT);
+        assertThat(karaf.log()).contains(WRAPPER_LINE);
+
+        karaf.shell("bundle:uninstall " + REPLACEMENT);
+        assertServesOn(WRAPPER);
+        karaf.shell("bundle:uninstall " + WRAPPER);
+        assertServesOn();
+        restart();
+        assertServesOn();
+    }
+
+    @Test
+    void deployedBeforeQuoin() throws Exception {
+        karaf.deploy(providers.wrapper());
+        karaf.deploy(providers.replacement());
+        patiently(() -> assertThat(karaf.shell("bundle:list -s -t 0")).contains(WRAPPER, REPLACEMENT));
+        karaf.deploy(KAR);
+        assertServesOn(WRAPPER, REPLACEMENT);
+        assertThat(karaf.log()).contains(WRAPPER_LINE);
+
+        restart();
+        assertServesOn(WRAPPER, REPLACEMENT);
+
+        Files.delete(karaf.home().resolve("deploy/" + WRAPPER + ".jar"));
+        assertServesOn(REPLACEMENT);
+        Files.delete(karaf.home().resolve("deploy/" + REPLACEMENT + ".jar"));
+        assertServesOn();
+    }
+
+    private void restart() throws Exception {
+        karaf.close();
+        Files.delete(karaf.home().resolve("data/log/karaf.log"));
+        karaf = karaf.startedAgain();
+    }
+
+    /** The member serves on exactly these bundles of the user's, and has all keys that were ever written. */
+    private void assertServesOn(String... bundles) {
+        patiently(() -> {
+            String status = karaf.shell("quoin:status");
+            assertThat(status).doesNotContain("not serving").contains("serving");
+            assertThat(List.of(WRAPPER, REPLACEMENT))
+                    .filteredOn(status::contains)
+                    .as(status)
+                    .containsExactly(bundles);
+        });
+        written.add("key" + written.size());
+        client.putWhenServed(written.get(written.size() - 1), "v");
+        assertThat(client.range("key")).containsOnlyKeys(written);
+    }
+
+    private static void patiently(ThrowingRunnable assertion) {
+        await().pollInSameThread()
+                .pollInterval(Duration.ofSeconds(1))
+                .atMost(Client.PATIENCE)
+                .untilAsserted(assertion);
+    }
+}
