@@ -1,7 +1,8 @@
-// The Bundles page: storage backends, request filters and bundles.
+// The Bundles page: the core services, storage backends, request filters and bundles.
 import { own, sleep } from "./api.js";
 import { action, ask, bad, card, count, fill, good, h, load, muted, progress, size, table } from "./dom.js";
 import { startCommand } from "./failures.js";
+import { partsCard, yours } from "./parts.js";
 import { shortName } from "./stopped.js";
 
 /** Shows an operation's progress in an element, and returns its result. */
@@ -27,7 +28,7 @@ export async function followOperation(step, element, signal) {
 }
 
 const bundleRow = (bundle) => [
-  shortName(bundle),
+  h("div", { class: "names" }, shortName(bundle), !bundle.own && yours()),
   bundle.version + (bundle.updated ? " (updated)" : ""),
   h(
     "div",
@@ -72,15 +73,16 @@ export function bundlesPage(main, signal) {
   ];
   let first = true;
   const cards = async () => {
-    const { writable, backends, bundles, filters = [], step } = await own("parts");
+    const { writable, backends, bundles, filters = [], services = [], step } = await own("parts");
     if (first && step && step.outcome === "UNDER_WAY")
       finish(step)
         .catch((error) => bad(error.message))
         .then((result) => fill(outcome, result));
     first = false;
-    bundles.sort((a, b) => (a.state === "RUNNING") - (b.state === "RUNNING"));
+    bundles.sort((a, b) => (a.state === "RUNNING") - (b.state === "RUNNING") || a.own - b.own);
     const backendRows = backends.map((backend) => backendRow(backend, writable));
     return [
+      partsCard(services, bundles),
       card(
         "Storage backend",
         !writable && muted("Read-only while authentication is off. Use the quoin commands on the member's machine."),

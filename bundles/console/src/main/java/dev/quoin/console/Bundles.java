@@ -3,9 +3,14 @@ package dev.quoin.console;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.operations.Step;
+import dev.quoin.api.providers.CoreService;
+import dev.quoin.api.providers.Provider;
+import dev.quoin.api.providers.Providers;
 import dev.quoin.api.server.FilterState;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Bundles, backends and long operations, for callers that passed the root check. The user is empty while auth is off. */
@@ -13,7 +18,7 @@ final class Bundles {
 
     private Bundles() {}
 
-    static Response state(@Nullable Operations operations, String user) {
+    static Response state(@Nullable Operations operations, @Nullable Providers providers, String user) {
         if (operations == null) {
             return unavailable();
         }
@@ -27,8 +32,17 @@ final class Bundles {
                                 "version", bundle.version(),
                                 "state", bundle.condition().name(),
                                 "reason", bundle.reason(),
+                                "own", bundle.name().startsWith("dev.quoin."),
                                 "updated", bundle.updated()))
                         .toList());
+        if (providers != null) {
+            List<Provider> all = providers.list();
+            state.put(
+                    "services",
+                    Stream.of(CoreService.values())
+                            .map(service -> fields(service, all))
+                            .toList());
+        }
         state.put(
                 "backends",
                 operations.backends().stream()
@@ -67,6 +81,22 @@ final class Bundles {
         } catch (OperationException e) {
             return refused(e);
         }
+    }
+
+    private static Map<String, Object> fields(CoreService service, List<Provider> all) {
+        return Map.of(
+                "label",
+                service.label(),
+                "providers",
+                all.stream()
+                        .filter(provider -> provider.service() == service)
+                        .map(provider -> Map.<String, Object>of(
+                                "bundle", provider.bundle(),
+                                "version", provider.version(),
+                                "ranking", provider.ranking(),
+                                "role", provider.role().name(),
+                                "own", provider.isOwn()))
+                        .toList());
     }
 
     private static Map<String, Object> fields(FilterState filter) {

@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.providers.Providers;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
@@ -47,6 +48,7 @@ final class Console implements AutoCloseable {
     private final MemberProbe probe;
     private final LeaderTransfer transfer;
     private final History history;
+    private final Supplier<@Nullable Providers> providers;
     private final KubernetesValues kubernetes = new KubernetesValues();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS, THREADS, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
@@ -55,11 +57,12 @@ final class Console implements AutoCloseable {
                 return thread;
             });
 
-    Console(Supplier<@Nullable ClientTls> tls, History history) {
+    Console(Supplier<@Nullable ClientTls> tls, History history, Supplier<@Nullable Providers> providers) {
         this.calls = new MemberCalls(tls);
         this.probe = new MemberProbe(calls);
         this.transfer = new LeaderTransfer(calls);
         this.history = history;
+        this.providers = providers;
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -123,7 +126,7 @@ final class Console implements AutoCloseable {
             case "api/kubernetes" ->
                 asUser.accept(list ->
                         later(responder, () -> kubernetes.decode(request.body(), responder.memory()::tryExtend)));
-            case "api/parts" -> asRoot.accept(user -> Bundles.state(operations, user));
+            case "api/parts" -> asRoot.accept(user -> Bundles.state(operations, providers.get(), user));
             case "api/backend" ->
                 asRoot.accept(user -> Bundles.switchBackend(operations, user, request.parameter("name")));
             case "api/defragment" -> asRoot.accept(user -> Bundles.defragment(operations));

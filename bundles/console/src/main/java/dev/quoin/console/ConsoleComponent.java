@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.providers.Providers;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ public final class ConsoleComponent implements HttpHandler {
     private volatile @Nullable Operations operations;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Providers providers;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ClientTls tls;
 
     @Reference(
@@ -54,7 +58,7 @@ public final class ConsoleComponent implements HttpHandler {
 
     private final History history = new History();
     private final Sampler sampler = new Sampler(history, () -> metrics);
-    private final Console console = new Console(() -> tls, history);
+    private final Console console = new Console(() -> tls, history, () -> providers);
 
     @Activate
     @Modified

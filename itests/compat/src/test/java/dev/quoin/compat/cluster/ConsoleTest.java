@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.OwnProviders;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import java.net.URI;
@@ -287,6 +288,38 @@ class ConsoleTest {
         browser.click("Switch backend");
         browser.awaitText("main", "Done.", "Switch to xodus");
         assertThat(data.get("/private/key")).isEqualTo("hidden");
+    }
+
+    @Test
+    void drawsThePartsWithTheUsersWrappersAndProviders() throws Exception {
+        visit("root", "Bundles");
+        browser.awaitText("#parts", "Raft", "WAL", "wal", "in use");
+        assertThat(browser.text("main")).doesNotContain("yours");
+
+        OwnProviders providers = new OwnProviders(directory);
+        member.quoin(
+                "bundle",
+                "install",
+                providers.wrapper().toString(),
+                providers.replacement().toString());
+        visit("root", "Bundles");
+        browser.awaitText("#parts figure:has(.wraps)", "WAL");
+        assertThat(browser.text("#parts figure:has(.wraps) ol").replaceAll("\\s+", ""))
+                .isEqualTo("slowwal yours wrapper com.example.wal yours in use wal not in use".replace(" ", ""));
+        assertThat(browser.text("tr:has(.yours)")).containsAnyOf(OwnProviders.WRAPPER, OwnProviders.REPLACEMENT);
+        try {
+            for (String scheme : List.of("light", "dark")) {
+                for (int width : List.of(375, 1100)) {
+                    browser.emulate(width, 900, scheme);
+                    assertThat(browser.script("return document.documentElement.scrollWidth")
+                                    .getAsInt())
+                            .isLessThanOrEqualTo(width);
+                    browser.screenshot("parts-" + width + "-" + scheme);
+                }
+            }
+        } finally {
+            browser.emulate(1100, 620, "light");
+        }
     }
 
     @Test
