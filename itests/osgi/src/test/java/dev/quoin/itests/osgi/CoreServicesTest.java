@@ -65,13 +65,13 @@ final class CoreServicesTest {
     void theExampleIsInstalledIntoAServingMember() throws Exception {
         try (Server member = Server.startEmbedded(Server.Kind.QUOIN, folder.resolve("data"));
                 Client client = new Client(member.clientPort())) {
-            client.putWhenServed("before", "v");
+            client.putWhenServed("key1", "v");
             member.quoin("bundle", "install", new OwnProviders(folder).wrapper().toString());
-            client.putWhenServed("after", "v");
+            client.putWhenServed("key2", "v");
             assertThat(member.quoin("status")).contains(WRAPPER);
 
             member.quoin("bundle", "uninstall", WRAPPER);
-            assertThat(client.range("")).containsKeys("before", "after");
+            assertThat(client.range("key")).containsKeys("key1", "key2");
         }
     }
 
@@ -98,11 +98,11 @@ final class CoreServicesTest {
             cluster.member(1).embedded();
             cluster.start();
             try (Client client = new Client(member.clientPort())) {
-                client.putWhenServed("first", "v");
+                client.putWhenServed("key1", "v");
                 member.awaitLine(WRAPPER_LINE);
                 member.restart();
-                client.putWhenServed("second", "v");
-                assertThat(client.range("")).containsKeys("first", "second");
+                client.putWhenServed("key2", "v");
+                assertThat(client.range("key")).containsKeys("key1", "key2");
             }
             for (String command : List.of("status", "bundles")) {
                 assertThat(member.quoin(command))

@@ -57,6 +57,11 @@ final class KarafCoreServicesTest {
         karaf.deploy(KAR);
         assertServesOn();
 
+        karaf.shell("bundle:install -s " + providers.withOwnFormat().toUri());
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("is not found whole", REPLACEMENT));
+        karaf.shell("bundle:uninstall " + REPLACEMENT);
+        assertServesOn();
+
         karaf.shell("bundle:install -s " + providers.wrapper().toUri());
         assertServesOn(WRAPPER);
         assertThat(karaf.log()).contains(WRAPPER_LINE);
@@ -66,6 +71,11 @@ final class KarafCoreServicesTest {
         restart();
         assertServesOn(WRAPPER, REPLACEMENT);
         assertThat(karaf.log()).contains(WRAPPER_LINE);
+
+        karaf.shell("bundle:stop " + WRAPPER);
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("waiting for the bundle " + WRAPPER));
+        karaf.shell("bundle:start " + WRAPPER);
+        assertServesOn(WRAPPER, REPLACEMENT);
 
         karaf.shell("bundle:uninstall " + REPLACEMENT);
         assertServesOn(WRAPPER);
@@ -91,6 +101,21 @@ final class KarafCoreServicesTest {
         assertServesOn(REPLACEMENT);
         Files.delete(karaf.home().resolve("deploy/" + REPLACEMENT + ".jar"));
         assertServesOn();
+    }
+
+    /** Karaf starts the user's bundle after Quoin's, and stops it before them. */
+    @Test
+    void aFormatOfItsOwnServesFromTheFirstStartAndOverARestart() throws Exception {
+        karaf.shell("bundle:install " + providers.withOwnFormat().toUri());
+        karaf.deploy(KAR);
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("waiting", REPLACEMENT));
+        karaf.shell("bundle:start " + REPLACEMENT);
+        assertServesOn(REPLACEMENT);
+        restart();
+        assertServesOn(REPLACEMENT);
+        assertThat(karaf.home().resolve("quoin-data/member/wal"))
+                .isDirectoryContaining("glob:**.own")
+                .isDirectoryNotContaining("glob:**.wal");
     }
 
     private void restart() throws Exception {

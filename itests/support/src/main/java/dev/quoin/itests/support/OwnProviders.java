@@ -1,5 +1,6 @@
 package dev.quoin.itests.support;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,6 +71,18 @@ public record OwnProviders(Path directory) {
     /** Returns a complete WAL with the ranking 50. */
     public Path replacement() throws IOException {
         return renamed("wal");
+    }
+
+    /** Returns a {@link #replacement} that has other names for its files, and so finds none of Quoin's. */
+    public Path withOwnFormat() throws IOException {
+        return TestJar.copyOf(replacement())
+                .edit((path, content) -> path.endsWith("/SegmentName.class")
+                        ? new String(content, ISO_8859_1)
+                                .replace("%016x.wal", "%016x.own")
+                                .replace("\\.wal", "\\.own")
+                                .getBytes(ISO_8859_1)
+                        : content)
+                .write(directory.resolve("own-format.jar"));
     }
 
     /** Returns a copy of one of Quoin's bundles as {@code com.example.NAME}, whose services have the ranking 50. */
