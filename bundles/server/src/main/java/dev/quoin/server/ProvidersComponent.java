@@ -25,7 +25,7 @@ public final class ProvidersComponent implements Providers {
 
     @Activate
     public ProvidersComponent(BundleContext context, @Reference ServiceComponentRuntime runtime) {
-        providers = new FrameworkProviders(context, runtime);
+        providers = new FrameworkProviders(context, runtime, () -> StartConditions.hasLauncherStarted(context));
     }
 
     @Activate

@@ -38,7 +38,7 @@ final class StartConditions {
     }
 
     static StartConditions of(BundleContext context, ProviderGuard providers) {
-        return new StartConditions(role -> isMet(context, role), providers);
+        return new StartConditions(role -> isMet(context, "(quoin.role=" + role + ")"), providers);
     }
 
     ProviderGuard providers() {
@@ -83,10 +83,15 @@ final class StartConditions {
         return false;
     }
 
-    private static boolean isMet(BundleContext context, String role) {
+    /** Returns whether the launcher, if there is one, has started all bundles. Other bundles may hold the member back for longer. */
+    static boolean hasLauncherStarted(BundleContext context) {
+        return isMet(context, "(&(quoin.role=" + ServiceRoles.BUNDLES_STARTED + ")(service.bundleid=0))");
+    }
+
+    private static boolean isMet(BundleContext context, String filter) {
         try {
             for (ServiceReference<BooleanSupplier> reference :
-                    context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + role + ")")) {
+                    context.getServiceReferences(BooleanSupplier.class, filter)) {
                 BooleanSupplier condition = context.getService(reference);
                 boolean holds = condition != null && condition.getAsBoolean();
                 context.ungetService(reference);
@@ -96,7 +101,7 @@ final class StartConditions {
             }
             return true;
         } catch (InvalidSyntaxException e) {
-            throw new IllegalArgumentException(role, e);
+            throw new IllegalArgumentException(filter, e);
         } catch (IllegalStateException stopped) {
             // This bundle is stopping, which ends the wait.
             return false;

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -34,8 +36,15 @@ public final class DiscoverySource {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Joining joining;
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
-    private volatile @Nullable PortsOpen ports;
+    /**
+     * The service is fetched only when it is asked. The endpoint refers to the member's pages, and two threads that activate a cycle
+     * of components from different ends wait for each other for ever.
+     */
+    @Reference(service = PortsOpen.class, cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable ServiceReference<PortsOpen> ports;
+
+    @Activate
+    private @Nullable BundleContext context;
 
     @Activate
     @Modified
@@ -68,8 +77,18 @@ public final class DiscoverySource {
     }
 
     public boolean portsAreOpen() {
-        PortsOpen present = ports;
-        return present != null && present.getAsBoolean();
+        ServiceReference<PortsOpen> reference = ports;
+        if (reference == null || context == null) {
+            return false;
+        }
+        try {
+            PortsOpen present = context.getService(reference);
+            boolean open = present != null && present.getAsBoolean();
+            context.ungetService(reference);
+            return open;
+        } catch (IllegalStateException stopped) {
+            return false;
+        }
     }
 
     /** Asks once for a learner's promotion. */

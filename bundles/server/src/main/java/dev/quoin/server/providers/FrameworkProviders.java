@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +40,11 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     private final SynchronousBundleListener listener = this::bundleChanged;
     private @Nullable ServiceRegistration<?> hooked;
 
-    public FrameworkProviders(BundleContext context, ServiceComponentRuntime runtime) {
+    public FrameworkProviders(BundleContext context, ServiceComponentRuntime runtime, BooleanSupplier bundlesStarted) {
         this.context = context;
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         registrations = new Registrations(context);
-        rebinder = new Rebinder(registrations, runtime, this::frameworkStops);
+        rebinder = new Rebinder(registrations, runtime, bundlesStarted, this::frameworkStops);
         hooks = new ProviderHooks(registrations, runtime, rebinder::changed);
     }
 

@@ -31,8 +31,11 @@ final class Rebinder implements AutoCloseable {
     /** A component that stays bound to another provider is left so after this many restarts. */
     private static final int RESTARTS_MAX = 3;
 
+    private static final long START_POLL_MILLIS = 10;
+
     private final Registrations registrations;
     private final ServiceComponentRuntime runtime;
+    private final BooleanSupplier bundlesStarted;
     private final BooleanSupplier frameworkStops;
     private final ExecutorService thread =
             new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -48,9 +51,14 @@ final class Rebinder implements AutoCloseable {
     private final Map<String, Integer> restarts = new HashMap<>();
     private Map<String, List<String>> lastBest = Map.of();
 
-    Rebinder(Registrations registrations, ServiceComponentRuntime runtime, BooleanSupplier frameworkStops) {
+    Rebinder(
+            Registrations registrations,
+            ServiceComponentRuntime runtime,
+            BooleanSupplier bundlesStarted,
+            BooleanSupplier frameworkStops) {
         this.registrations = registrations;
         this.runtime = runtime;
+        this.bundlesStarted = bundlesStarted;
         this.frameworkStops = frameworkStops;
     }
 
@@ -71,6 +79,11 @@ final class Rebinder implements AutoCloseable {
     private void catchUp() {
         long seen = changes.get();
         try {
+            // The launcher's thread activates components until then, and must not meet this one among them.
+            while (handled < 0 && !bundlesStarted.getAsBoolean()) {
+                Thread.sleep(START_POLL_MILLIS);
+            }
+            seen = changes.get();
             if (seen != handled && !frameworkStops.getAsBoolean()) {
                 for (List<Binding> due = due(); !due.isEmpty(); due = due()) {
                     restart(due);
