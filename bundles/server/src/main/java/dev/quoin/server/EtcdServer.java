@@ -111,7 +111,8 @@ final class EtcdServer implements AutoCloseable {
                 pipeline.workers(),
                 peers.requests(),
                 pipeline.conditions());
-        integrity = new Integrity(options, level, dependencies, checked, headers, paths, this::fence);
+        Integrity.Service service = new Integrity.Service(() -> ready() && apart().isEmpty(), this::fence, this::standApart);
+        integrity = new Integrity(options, level, dependencies, checked, headers, paths, service);
         events = new MemberEvents(observer, headers, state, consensus, services, dependencies.meters());
         applier = applier(dependencies, booted, txns, slow);
         disk = dependencies.disk();
@@ -329,6 +330,12 @@ final class EtcdServer implements AutoCloseable {
     private void fence() {
         consensus.fence();
         services.fence();
+    }
+
+    /** Closes the connections too, so that the others do not count on this member's vote. */
+    private void standApart(String reason) {
+        services.automatic().standApart(reason);
+        peers.transport().close();
     }
 
     private void heardOtherLeader(String what) {

@@ -168,6 +168,10 @@ public final class OpenedMember {
         return member.services().automatic().warning();
     }
 
+    public String fenceReason() {
+        return member.integrity().fenceReason();
+    }
+
     public String growthWarning() {
         return member.services().kv().growth().warning();
     }

@@ -1,5 +1,7 @@
 package dev.quoin.server.integrity;
 
+import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.peer.PeerRequests;
@@ -41,6 +43,8 @@ public final class Integrity {
     private final Fencing fencing;
     private final ReplicaComparison comparison;
     private final Scrub scrub;
+    private final OtherHistory otherHistory;
+    private final BooleanSupplier followsLeader;
     private final MemberOptions options;
     private final CompatibilityLevel level;
     private final CompactionHashCheck compactions;
@@ -62,7 +66,15 @@ public final class Integrity {
             PeerRequests peers,
             Conditions conditions) {}
 
-    /** @param fence stops this member from serving and leading; run periodically while it is fenced */
+    /**
+     * What the checks know of this member's service, and do to it.
+     *
+     * @param followsLeader whether the member has caught up with a leader, and is not apart from its cluster
+     * @param fence stops this member from serving and leading; run periodically while it is fenced
+     * @param standApart stops this member from serving for a reason, until its next start; may block
+     */
+    public record Service(BooleanSupplier followsLeader, Runnable fence, Consumer<String> standApart) {}
+
     public Integrity(
             MemberOptions options,
             CompatibilityLevel level,
@@ -70,7 +82,9 @@ public final class Integrity {
             State state,
             Headers headers,
             Paths paths,
-            Runnable fence) {
+            Service service) {
+ this.followsLeader = service.followsLeader();
+ otherHistory = new OtherHistory(state, paths, dependencies.disk(), options.directory(), service.standApart());
         this.options = options;
         this.level = level;
         this.proposals = paths.proposals();
@@ -96,7 +110,7 @@ public final class Integrity {
                 dependencies.meters(),
                 paths.conditions(),
                 options.safeguards().fencing(),
-                fence,
+                service.fence(),
                 () -> RebuildAdvice.of(options.directory(), clientUrlsOfOthers(membership, self)));
         PeerHashes slow =
                 new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
@@ -130,7 +144,8 @@ public final class Integrity {
     /** Schedules the checks that are enabled. */
     public void start(Timer ticker) {
         MemberOptions.Integrity wanted = options.integrity();
-        ticker.every(ReplicaComparison.INTERVAL_MILLIS, comparison);
+        ticker.every(OtherHistory.INTERVAL_MILLIS, otherHistory);
+        ticker.every(ReplicaComparison.INTERVAL_MILLIS, this::compareOrEnforce);
         if (wanted.scrub().bytesPerSecond() > 0) {
             ticker.every(Scrub.INTERVAL_MILLIS, scrub);
         }
@@ -140,9 +155,19 @@ public final class Integrity {
         }
     }
 
+    /** Another hash means corruption only within one history, and only catching up with a leader shows that. */
+    private void compareOrEnforce() {
+        if (followsLeader.getAsBoolean()) {
+            comparison.run();
+        } else {
+            fencing.enforce();
+        }
+    }
+
     /** Fences the member again if it was fenced when it stopped. */
     public void resumeFence() throws IOException {
         fencing.resume();
+        otherHistory.forget();
     }
 
     /** Compares the data with the other members' now. May take long. */

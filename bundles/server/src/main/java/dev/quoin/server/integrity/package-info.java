@@ -18,6 +18,9 @@
  *
  * <p>{@code etcdutl rebuild} replaces the fenced member's backend and nothing else. The WAL, the vote and the member id
  * stay, because a member that forgot its vote or its acknowledged entries would break Raft's guarantees.
+ *
+ * <p>A member compares hashes only once it has caught up with a leader. One whose log contradicts the leader's never does, and
+ * {@code OtherHistory} tells it so.
  */
 @NullMarked
 package dev.quoin.server.integrity;

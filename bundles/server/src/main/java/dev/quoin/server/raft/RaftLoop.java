@@ -38,6 +38,7 @@ public final class RaftLoop {
     private final DiskStall stall;
     private final StepDown stepDown;
     private final DepartedLeader departedLeader;
+    private final LogConflicts conflicts;
     private final RaftStatus status;
     private final RaftClock clock;
     private final ReadyHandler readyHandler;
@@ -70,6 +71,7 @@ public final class RaftLoop {
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
         this.departedLeader = new DepartedLeader(id, settings.electionTicks());
+        this.conflicts = new LogConflicts(settings.electionTicks());
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
         this.readyHandler = new ReadyHandler(
@@ -122,6 +124,7 @@ public final class RaftLoop {
         stepDown.tick(raft);
         forwarded.tick();
         source.tick(raft);
+        conflicts.tick();
     }
 
     /**
@@ -204,7 +207,14 @@ public final class RaftLoop {
         return raft.logBytes() - cached <= UNAPPLIED_BYTES_MAX;
     }
 
+    public LogConflicts conflicts() {
+        return conflicts;
+    }
+
     private void step(Message message) {
+        if (conflicts.refuses(raft, message)) {
+            return;
+        }
         RaftListener present = listener;
         if (present != null && commitsBeyondLog(message) && present.logIsOutdated()) {
             return;

@@ -50,6 +50,11 @@ final class MemberDirectory {
         return !offline.fence().isEmpty();
     }
 
+    /** Whether the member has found that its log contradicts its cluster's. */
+    boolean hasOtherHistory() {
+        return disk.exists(snap.resolve(DataLayout.OTHER_HISTORY));
+    }
+
     /** The index that a database must have reached. */
     long newestSnapshot() throws IOException {
         return offline.snapshots()

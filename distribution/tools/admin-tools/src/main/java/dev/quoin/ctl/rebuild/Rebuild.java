@@ -53,7 +53,12 @@ final class Rebuild {
                                 ? "member " + Long.toHexString(identity.get().getNodeID()) + " is no longer in the"
                                         + " cluster"
                                 : "no WAL found in " + directory.wal() + ": the member must be replaced");
-                return replacement.run(cluster);
+                return replacement.run(cluster, null);
+            }
+            if (directory.hasOtherHistory()) {
+                progress.accept("member " + self.get().getName()
+                        + " has another history than the cluster, so it cannot keep its WAL and its ID");
+                return replacement.run(cluster, self.get());
             }
             progress.accept("member " + self.get().getName() + " ("
                     + Long.toHexString(self.get().getID())

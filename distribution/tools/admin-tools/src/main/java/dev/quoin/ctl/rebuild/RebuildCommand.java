@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "Replaces a member's corrupt database with a copy from another member, so that a"
                     + " member that was fenced for corruption serves again.",
             "The member may be running: it installs the copy within seconds, and keeps its WAL and"
-                    + " its ID. The replaced data is set aside. If the WAL is lost too, or the cluster no longer knows the member, the member"
+                    + " its ID. The replaced data is set aside. If the WAL is lost or of another history, or the cluster no longer knows the member, the member"
                     + " is removed and added again.",
             "One reachable member among --endpoints is enough."
         })

@@ -1,5 +1,6 @@
 package dev.quoin.ctl.rebuild;
 
+import org.jspecify.annotations.Nullable;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -21,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Replaces a member whose log is lost: one that went on under its id could vote twice in a term, and would have forgotten what
+ * Replaces a member whose log is lost, or is of another history: one that went on under its id could vote twice in a term, and would have forgotten what
  * it acknowledged. The cluster gets a new member at the same peer URLs, and the directory an empty log of that member; its
  * data comes from the leader once it is started, with the flags that it always had.
  */
@@ -42,11 +43,12 @@ final class Replacement {
         this.progress = progress;
     }
 
-    String run(RunningCluster cluster) throws IOException, CommandException {
+    /** @param known the directory's member, or null to take the one that {@code --member} names */
+    String run(RunningCluster cluster, @Nullable Member known) throws IOException, CommandException {
         if (directory.running()) {
             throw new CommandException("stop the member first: it must be replaced by a new one");
         }
-        Member lost = lost(cluster);
+        Member lost = known == null ? lost(cluster) : known;
         // A mistyped directory has no log either, and shows no lock of the member that runs elsewhere.
         if (cluster.source(lost) != null) {
             throw new CommandException("member " + lost.getName() + " is running, so its log is not lost; nothing was"
