@@ -1,5 +1,7 @@
 package dev.quoin.compat.cluster;
 
+import java.util.stream.Collectors;
+import dev.quoin.itests.support.Await;
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class QuoinUpgradeTest {
-    private static final Release LAST = new Release("0c34067b", "1.3.0");
-    private static final Release BEFORE_LAST = new Release("3e71d0c8", "1.2.0");
+    private static final Release LAST = new Release("1b2bee74", "1.4.0");
+    private static final Release BEFORE_LAST = new Release("0c34067b", "1.3.0");
     private static final String ROOT = "--user=root:root";
     private static final String UPDATED_V3 = "(?m)^dev.quoin.v3 .* yes";
     private static final String ROCKSDB = "rocksdb";
@@ -69,6 +71,75 @@ final class QuoinUpgradeTest {
         listed = true;
         deployment = new UpgradeDeployment(directory.resolve("deployment"), LAST.home(), ROOT);
         rollForwardBackAndForward(LAST);
+    }
+
+    @Test
+    void theListChangesInAMixedClusterOnTheWayFromTheLastReleaseAndBack() throws Exception {
+        listed = true;
+        earlier = LAST.home();
+        long lease = startCluster();
+        List<Server> founders = List.copyOf(cluster.members());
+        Set<String> voters = voters();
+        UpgradeLoad load = new UpgradeLoad(founders, lease);
+        try (load) {
+            load.awaitMore();
+            for (Path home : List.of(Distribution.HOME, earlier)) {
+                restart(founders.get(0), home, load);
+                growAndShrink(founders, load);
+                assertThat(voters()).isEqualTo(voters);
+                restart(founders.get(1), home, load);
+                restart(founders.get(2), home, load);
+            }
+        }
+        assertAllMembersHave(load);
+        assertEqualHashes();
+    }
+
+    /** A member of each release comes and goes. The first founder leads, whose release is not that of the other two. */
+    private void growAndShrink(List<Server> founders, UpgradeLoad load) throws IOException {
+        Server ofThisRelease = cluster.newMember(QUOIN).program(Distribution.program("etcd"));
+        Server ofTheEarlier = cluster.newMember(QUOIN);
+        rollList(cluster.members(), founders, load);
+        for (Server added : List.of(ofThisRelease, ofTheEarlier)) {
+            added.startReady();
+        }
+        Await.until("five voters", () -> voters().size() == 5);
+        load.assertStored(ofThisRelease);
+        load.assertStored(ofTheEarlier);
+
+        rollList(founders, founders, load);
+        for (Server leftOut : List.of(ofThisRelease, ofTheEarlier)) {
+            leftOut.stop();
+            cluster.forget(leftOut);
+        }
+        Await.until("three members", () -> members().size() == 3);
+        load.awaitMore();
+    }
+
+    private void rollList(List<Server> list, List<Server> founders, UpgradeLoad load) throws IOException {
+        cluster.list(list);
+        for (Server member : founders) {
+            member.restart();
+            load.awaitMore();
+        }
+        Server first = founders.get(0);
+        String id = members().stream()
+                .filter(line -> line.contains(first.peerUrl() + ","))
+                .findFirst()
+                .orElseThrow()
+                .split(",", -1)[0];
+        Await.until("the leadership's transfer", () -> first.tryPrint(
+                        ROOT, "--endpoints=" + founders.get(1).endpoint() + "," + founders.get(2).endpoint(), "move-leader", id.strip())
+                .contains("Leadership transferred"));
+    }
+
+    /** Returns the lines of {@code member list}. */
+    private List<String> members() throws IOException {
+        return cluster.member(0).print(ROOT, "member", "list").lines().toList();
+    }
+
+    private Set<String> voters() throws IOException {
+        return members().stream().filter(line -> line.endsWith(", false")).collect(Collectors.toSet());
     }
 
     @Test

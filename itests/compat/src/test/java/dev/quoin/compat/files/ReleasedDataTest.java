@@ -1,5 +1,6 @@
 package dev.quoin.compat.files;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Distribution;
@@ -96,6 +97,24 @@ class ReleasedDataTest {
         assertThat(Tools.quoin("archive", "get", from, "--revision=12035", "/kept")
                         .text())
                 .contains("before");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"xodus", "rocksdb"})
+    void opensADirectoryOfRelease120(String engine) throws Exception {
+        run("tar", "-xf", RELEASED.resolve("1.2.0.tar.xz").toString());
+        Files.move(directory.resolve(engine), directory.resolve("m"));
+        if (engine.equals("rocksdb")) {
+            Path bundles = Files.createDirectories(directory.resolve("m/quoin.bundles"));
+            Files.copy(Path.of(System.getProperty("quoin.rocksdb")), bundles.resolve("backend.rocksdb.jar"));
+        }
+        try (Server member = member().flags("--enable-v2").startReady()) {
+            assertThat(member.quoin("status")).contains(engine);
+            assertThat(member.print("endpoint", "hashkv", "--rev=50")).contains(", 1005481767");
+            member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
+            assertThat(member.print("put", "new", "value")).isEqualTo("OK\n");
+        }
     }
 
     @Test

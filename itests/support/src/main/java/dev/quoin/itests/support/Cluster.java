@@ -83,8 +83,14 @@ public final class Cluster implements Closeable {
         for (Server.Kind kind : kinds) {
             cluster.newMember(kind);
         }
-        cluster.members.forEach(member -> member.listedIn(cluster.initialCluster()));
+        cluster.list(cluster.members);
         return cluster;
+    }
+
+    /** Gives all members, from their next start on, a {@code --members} that lists these. */
+    public void list(List<Server> listed) {
+        String list = listed.stream().map(Server::initialCluster).collect(Collectors.joining(","));
+        members.forEach(member -> member.listedIn(list));
     }
 
     private Cluster plan(List<Server.Kind> kinds) throws IOException {
