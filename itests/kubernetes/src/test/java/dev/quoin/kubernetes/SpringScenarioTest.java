@@ -1,5 +1,9 @@
 package dev.quoin.kubernetes;
 
+import org.junit.jupiter.api.TestInfo;
+import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicInteger;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The Spring Boot example's StatefulSet, through the steps of its README, while two callers count through its Service. */
+/** The Spring Boot example's StatefulSet, through the steps of its README and of the manual, while two callers count through its Service. */
 @Tag("long")
 final class SpringScenarioTest {
     @RegisterExtension
@@ -34,6 +38,7 @@ final class SpringScenarioTest {
 
     private static final String NAMESPACE = "spring";
     private static final int CALLERS = 2;
+    private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
     /** Longer than the three failures after which a liveness probe restarts a container. */
     private static final Duration OUTAGE = Duration.ofSeconds(40);
@@ -41,15 +46,70 @@ final class SpringScenarioTest {
     private final ScheduledExecutorService callers = Executors.newScheduledThreadPool(CALLERS);
     private final Queue<Long> numbers = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger refused = new AtomicInteger();
 
     @AfterEach
-    void stopCallers() {
+    void stopCallersAndPods(TestInfo test) throws IOException {
         callers.shutdownNow();
+        String name = test.getTestMethod().orElseThrow().getName();
+        Files.writeString(Programs.log(name + "-events"), kubectl("get", "events"));
+        for (Pod pod : pods()) {
+            Files.writeString(Programs.log(name + "-" + pod.getMetadata().getName()), KUBERNETES.log(pod, "counter"));
+        }
+        KUBERNETES.kubectl("delete", "namespace", NAMESPACE, "--timeout=6m");
     }
 
     @Test
     void theCounterStaysExactThroughALostVolumeAnUpdateScalingAndALostQuorum()
             throws IOException, InterruptedException {
+        String service = start();
+
+        Map<String, String> voters = loseAVolume();
+        update();
+        assertThat(voters()).isEqualTo(voters);
+        scale(5);
+        assertThat(voters()).isEqualTo(voters);
+        for (Pod pod : pods()) {
+            numbers.add(next(pod.getStatus().getPodIP()));
+        }
+        scale(3);
+        loseTheQuorum();
+        assertThat(voters()).isEqualTo(voters);
+        assertExact(service);
+    }
+
+    @Test
+    void theManualsCommandsGoToFiveMembersAndBackWithoutAFailedRequest() throws IOException, InterruptedException {
+        String service = start();
+        Map<String, String> founders = voters();
+        List<String> blocks = BLOCK.matcher(Files.readString(Programs.QUOIN.resolve("docs/spring-boot.md")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        assertThat(blocks).hasSize(2);
+
+        runInNamespace(blocks.get(0));
+        assertThat(voters(5)).containsAllEntriesOf(founders);
+        awaitCounting("growing");
+
+        runInNamespace(blocks.get(1));
+        assertThat(voters()).isEqualTo(founders);
+        awaitReady(3);
+        awaitCounting("shrinking");
+        assertThat(kubectl("get", "pvc", "-o", "name").lines()).hasSize(3);
+
+        assertExact(service);
+        assertThat(failures).isEmpty();
+        assertThat(refused).hasValue(0);
+    }
+
+    private static void runInNamespace(String script) {
+        String inNamespace = "kubectl() { timeout 20m kubectl -n " + NAMESPACE + " \"$@\"; }\n";
+        System.out.println(KUBERNETES.run("sh", "-ec", inNamespace + script));
+    }
+
+    /** Starts the StatefulSet and the callers, and returns the address of the Service. */
+    private String start() throws IOException {
         Node.importImage(System.getenv("COUNTER_IMAGE"));
         KUBERNETES.createNamespace(NAMESPACE);
         // The second compiler would take the node's processors from the JVMs that start.
@@ -63,19 +123,10 @@ final class SpringScenarioTest {
             var unused = callers.scheduleWithFixedDelay(() -> count(service), 0, 300, TimeUnit.MILLISECONDS);
         }
         awaitCounting("the start");
+        return service;
+    }
 
-        Map<String, String> voters = loseAVolume();
-        update();
-        assertThat(voters()).isEqualTo(voters);
-        scale(5);
-        assertThat(voters()).isEqualTo(voters);
-        for (Pod pod : pods()) {
-            numbers.add(next(pod.getStatus().getPodIP()));
-        }
-        scale(3);
-        loseTheQuorum();
-        assertThat(voters()).isEqualTo(voters);
-
+    private void assertExact(String service) throws IOException, InterruptedException {
         callers.shutdown();
         assertThat(callers.awaitTermination(3, TimeUnit.MINUTES)).isTrue();
         long counter = Long.parseLong(Http.get(url(service)));
@@ -147,6 +198,7 @@ final class SpringScenarioTest {
             numbers.add(next(host));
         } catch (ConnectException expected) {
             // No pod is ready. The request was not sent, so it cannot account for a missing number.
+            refused.incrementAndGet();
         } catch (IOException | NumberFormatException e) {
             failures.add(e.toString());
         }
@@ -160,8 +212,12 @@ final class SpringScenarioTest {
         return "http://" + host + ":8080/counter";
     }
 
-    /** Returns the members' IDs by their names, and asserts that these are the three listed ones and that all vote. */
     private static Map<String, String> voters() throws IOException {
+        return voters(3);
+    }
+
+    /** Returns the members' IDs by their names, and asserts that these are the first pods and that all vote. */
+    private static Map<String, String> voters(int count) throws IOException {
         String list = Http.send(
                         "POST", "http://" + pods().get(0).getStatus().getPodIP() + ":2379/v3/cluster/member/list", "{}")
                 .body();
@@ -172,7 +228,7 @@ final class SpringScenarioTest {
                     .as(list)
                     .isNull();
         }
-        assertThat(ids).containsOnlyKeys("counter-0", "counter-1", "counter-2");
+        assertThat(ids).containsOnlyKeys(IntStream.range(0, count).mapToObj(i -> "counter-" + i).toList());
         return ids;
     }
 

@@ -1,5 +1,7 @@
 package dev.quoin.spring;
 
+import java.nio.file.InvalidPathException;
+import java.io.IOException;
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.net.EtcdUrls;
@@ -22,8 +24,13 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** This copy of an application that has {@code quoin.members}. It is a member if the list has its name, and otherwise only a client. */
-record Copy(MemberList list, String name) {
+/**
+ * This copy of an application that has {@code quoin.members}. It is a member if the list has its name, and otherwise a client.
+ *
+ * @param leftOut whether the list lacks the name that its data directory was last listed under. It is then a client that also runs its
+ *     member, whose vote the cluster needs until it has removed that member
+ */
+record Copy(MemberList list, String name, boolean leftOut) {
     private static final Logger LOG = LoggerFactory.getLogger(Copy.class);
 
     /** Matches if there is a list. */
@@ -34,12 +41,24 @@ record Copy(MemberList list, String name) {
         }
     }
 
-    /** Matches unless there is a list that lacks this copy. */
+    /** Matches unless this copy is left out. */
+    static final class NotLeftOut implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return !isLeftOut(context.getEnvironment());
+        }
+    }
+
+    /** Matches unless there is a list that neither has this copy nor has left it out. */
     static final class MayBeMember implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return of(context.getEnvironment()).map(Copy::isListed).orElse(true);
+            return of(context.getEnvironment()).map(copy -> copy.isListed() || copy.leftOut()).orElse(true);
         }
+    }
+
+    static boolean isLeftOut(Environment environment) {
+        return of(environment).filter(Copy::leftOut).isPresent();
     }
 
     /** Returns empty without a list. It reads the environment, because conditions run before the properties are bound. */
@@ -68,7 +87,17 @@ record Copy(MemberList list, String name) {
             String host = hostName(environment);
             name = list.peerUrls().containsKey(host) ? host : withoutDomain(host);
         }
-        return Optional.of(new Copy(list, name));
+        String directory = binder.bind("quoin.member.data-directory", String.class).orElse("");
+        return Optional.of(new Copy(list, name, !list.peerUrls().containsKey(name) && wasListed(name, directory)));
+    }
+
+    private static boolean wasListed(String name, String directory) {
+        try {
+            Path entry = Path.of(directory, DataLayout.MEMBER, DataLayout.SNAP, DataLayout.LISTED_AS);
+            return !directory.isBlank() && Files.readString(entry).startsWith(name + "=");
+        } catch (IOException | InvalidPathException e) {
+            return false;
+        }
     }
 
     /** A container has the variable. The JDK tells the name only if it resolves. */
@@ -106,7 +135,9 @@ record Copy(MemberList list, String name) {
             refuseOtherSources(member);
             refuseUnusedBundle(member, properties);
         }
-        if (!isListed()) {
+        if (leftOut) {
+            LOG.info("quoin.members no longer lists {}, so its member runs only until the cluster has removed it", name);
+        } else if (!isListed()) {
             refuseSimilarName();
             if (member != null) {
                 refuseMemberData(member);
@@ -160,7 +191,7 @@ record Copy(MemberList list, String name) {
         });
     }
 
-    /** A member that came back as a client would be ready without its vote. */
+    /** A member that came back as a client, as under a mistyped name, would be ready without its vote. */
     private void refuseMemberData(QuoinProperties.Member member) {
         String directory = member.dataDirectory();
         if (directory != null && !directory.isBlank() && Files.isDirectory(Path.of(directory, DataLayout.MEMBER))) {

@@ -1,5 +1,6 @@
 package dev.quoin.spring;
 
+import dev.quoin.embedded.MemberException;
 import dev.quoin.embedded.EmbeddedMember;
 import java.net.URI;
 import java.util.List;
@@ -14,14 +15,31 @@ final class LocalMembers {
             + " s; check that a majority of its cluster runs and can be reached";
 
     private final List<EmbeddedMember> members;
+    private final boolean leftOut;
 
-    LocalMembers(List<EmbeddedMember> members) {
+    /** @param leftOut whether the cluster is meant to remove the member, so that its removal is no failure */
+    LocalMembers(List<EmbeddedMember> members, boolean leftOut) {
         this.members = members;
+        this.leftOut = leftOut;
+    }
+
+    static boolean isRemoval(Throwable cause) {
+        return cause instanceof MemberException failure && failure.isRemoved();
+    }
+
+    private boolean isExpected(Throwable cause) {
+        return leftOut && isRemoval(cause);
+    }
+
+    private boolean hasRetired(EmbeddedMember member) {
+        CompletableFuture<MemberException> failure = member.failure();
+        return failure.isDone() && !failure.isCompletedExceptionally() && isExpected(failure.join());
     }
 
     /** Starts one of the {@link Checks} for each member. */
     List<CompletableFuture<Optional<String>>> checkReadiness() {
         return members.stream()
+                .filter(member -> !hasRetired(member))
                 .map(member -> member.checkReadiness()
                         .completeOnTimeout(Optional.of(SILENT), Checks.TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .toList();
@@ -46,7 +64,11 @@ final class LocalMembers {
     /** Calls the listener when a member fails, or at once if one has. */
     void onFailure(Consumer<Throwable> listener) {
         for (EmbeddedMember member : members) {
-            var unused = member.failure().thenAccept(listener);
+            var unused = member.failure().thenAccept(cause -> {
+                if (!isExpected(cause)) {
+                    listener.accept(cause);
+                }
+            });
         }
     }
 }

@@ -71,8 +71,11 @@ class MemberConfiguration {
             LOG.warn(
                     "the embedded member is not ready after quoin.member.start-timeout; the application starts, and requests fail until it is");
         } catch (ExecutionException e) {
-            member.close();
-            throw settings.failure(requireNonNull(e.getCause()));
+            Throwable cause = requireNonNull(e.getCause());
+            if (!(settings.copy().filter(Copy::leftOut).isPresent() && LocalMembers.isRemoval(cause))) {
+                member.close();
+                throw settings.failure(cause);
+            }
         } catch (InterruptedException e) {
             member.close();
             throw e;
@@ -81,14 +84,15 @@ class MemberConfiguration {
 
     @Bean
     @ConditionalOnBean(EmbeddedMember.class)
-    LocalMembers quoinLocalMembers(List<EmbeddedMember> members) {
-        return new LocalMembers(members);
+    LocalMembers quoinLocalMembers(List<EmbeddedMember> members, Environment environment) {
+        return new LocalMembers(members, Copy.isLeftOut(environment));
     }
 
-    /** The member closes its client. */
+    /** The member closes its client. A copy that is left out has a client of the listed members, which outlasts its own. */
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     @ConditionalOnBean(EmbeddedMember.class)
+    @Conditional(Copy.NotLeftOut.class)
     Client quoinClient(EmbeddedMember member) {
         return member.client();
     }

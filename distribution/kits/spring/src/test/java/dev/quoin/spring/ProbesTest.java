@@ -246,6 +246,44 @@ class ProbesTest {
         assertThat(again.getBean(Client.class).get("key").join()).isPresent();
     }
 
+    @Test
+    @Tag("long")
+    void aCopyThatIsLeftOutVotesUntilItIsRemovedAndThenStaysAClient() {
+        String first = "app-0=http://" + peerAddress();
+        String both = "--quoin.members=" + first + ",app-1=http://" + peerAddress();
+        String[] shared = {
+            FEATURES.replace("memory", "xodus"),
+            "quoin.members=" + first,
+            "quoin.member.data-directory=" + directory + "/${HOSTNAME}",
+            "quoin.member.start-timeout=0"
+        };
+        ConfigurableApplicationContext staying = start(application(shared), "--HOSTNAME=app-0", both);
+        ConfigurableApplicationContext leaving = start(application(shared), "--HOSTNAME=app-1", both);
+        Stream.of(staying, leaving).forEach(copy -> await(copy, ACCEPTING_TRAFFIC));
+
+        leaving.close();
+        leaving = start(application(shared), "--HOSTNAME=app-1");
+        await(leaving, ACCEPTING_TRAFFIC);
+        leaving.getBean(Client.class).put("key", "value").join();
+
+        staying.close();
+        await(start(application(shared), "--HOSTNAME=app-0"), ACCEPTING_TRAFFIC);
+        assertThat(leaving.getBean(EmbeddedMember.class).failure())
+                .succeedsWithin(Await.LIMIT)
+                .matches(MemberException::isRemoved);
+        assertIsAClient(leaving);
+
+        leaving.close();
+        assertIsAClient(start(application(shared), "--HOSTNAME=app-1", "--quoin.member.start-timeout=60s"));
+    }
+
+    private static void assertIsAClient(ApplicationContext copy) {
+        await(copy, ACCEPTING_TRAFFIC);
+        assertStates(copy, CORRECT, ACCEPTING_TRAFFIC);
+        assertThat(health(copy)).isEqualTo(Health.up().build());
+        assertThat(copy.getBean(Client.class).get("key").join()).isPresent();
+    }
+
     private static SpringApplicationBuilder application(String... properties) {
         return new SpringApplicationBuilder(Application.class)
                 .bannerMode(Banner.Mode.OFF)

@@ -93,10 +93,10 @@ final class SpringRollingUpdatesTest {
         assertThat(awaitVoters(5, "http")).containsAllEntriesOf(founders);
 
         list(3, "http");
-        update(CLIENT, 3, 2, 1);
+        update(CLIENT, 5, 4, 3, 2, 1);
+        assertThat(awaitVoters(3, "http")).isEqualTo(founders);
         stop(5);
         stop(4);
-        assertThat(awaitVoters(3, "http")).isEqualTo(founders);
 
         turnTlsOn();
         assertThat(awaitVoters(3, "https")).isEqualTo(founders);
