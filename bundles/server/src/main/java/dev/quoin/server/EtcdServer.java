@@ -111,7 +111,8 @@ final class EtcdServer implements AutoCloseable {
                 pipeline.workers(),
                 peers.requests(),
                 pipeline.conditions());
-        Integrity.Service service = new Integrity.Service(() -> ready() && apart().isEmpty(), this::fence, this::standApart);
+        Integrity.Service service =
+                new Integrity.Service(() -> ready() && apart().isEmpty(), this::fence, this::standApart);
         integrity = new Integrity(options, level, dependencies, checked, headers, paths, service);
         events = new MemberEvents(observer, headers, state, consensus, services, dependencies.meters());
         applier = applier(dependencies, booted, txns, slow);

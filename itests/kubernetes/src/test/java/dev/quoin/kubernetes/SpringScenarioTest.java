@@ -1,9 +1,5 @@
 package dev.quoin.kubernetes;
 
-import org.junit.jupiter.api.TestInfo;
-import java.util.stream.IntStream;
-import java.util.regex.Pattern;
-import java.util.concurrent.atomic.AtomicInteger;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,9 +21,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Spring Boot example's StatefulSet, through the steps of its README and of the manual, while two callers count through its Service. */
@@ -228,7 +228,9 @@ final class SpringScenarioTest {
                     .as(list)
                     .isNull();
         }
-        assertThat(ids).containsOnlyKeys(IntStream.range(0, count).mapToObj(i -> "counter-" + i).toList());
+        assertThat(ids)
+                .containsOnlyKeys(
+                        IntStream.range(0, count).mapToObj(i -> "counter-" + i).toList());
         return ids;
     }
 

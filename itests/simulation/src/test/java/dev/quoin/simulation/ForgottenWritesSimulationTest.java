@@ -18,7 +18,8 @@ class ForgottenWritesSimulationTest extends ListScenarios {
     @Seeded(count = 4, regressions = 3)
     void theOnlyHolderOfWritesKeepsThemAndIsNotCalledCorrupt(long seed) throws Exception {
         Random random = new Random(new SplittableRandom(seed).nextLong());
-        world = new World(seed, new RaftCores(), unused -> Settings.plain(3, 1_000, random.nextBoolean() ? "3.4" : "3.5"));
+        world = new World(
+                seed, new RaftCores(), unused -> Settings.plain(3, 1_000, random.nextBoolean() ? "3.4" : "3.5"));
         world.invariants().suspend();
         copies = new Copies(world);
         Map<String, Object> flags = new HashMap<>(Copies.flags(copies.machines()));

@@ -1,7 +1,5 @@
 package dev.quoin.server.integrity;
 
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.peer.PeerRequests;
@@ -27,6 +25,8 @@ import dev.quoin.server.raft.RaftLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,8 +83,8 @@ public final class Integrity {
             Headers headers,
             Paths paths,
             Service service) {
- this.followsLeader = service.followsLeader();
- otherHistory = new OtherHistory(state, paths, dependencies.disk(), options.directory(), service.standApart());
+        this.followsLeader = service.followsLeader();
+        otherHistory = new OtherHistory(state, paths, dependencies.disk(), options.directory(), service.standApart());
         this.options = options;
         this.level = level;
         this.proposals = paths.proposals();
@@ -144,8 +144,7 @@ public final class Integrity {
     /** Schedules the checks that are enabled. */
     public void start(Timer ticker) {
         MemberOptions.Integrity wanted = options.integrity();
-        ticker.every(OtherHistory.INTERVAL_MILLIS, otherHistory);
-        ticker.every(ReplicaComparison.INTERVAL_MILLIS, this::compareOrEnforce);
+        ticker.every(ReplicaComparison.INTERVAL_MILLIS, this::compare);
         if (wanted.scrub().bytesPerSecond() > 0) {
             ticker.every(Scrub.INTERVAL_MILLIS, scrub);
         }
@@ -156,7 +155,8 @@ public final class Integrity {
     }
 
     /** Another hash means corruption only within one history, and only catching up with a leader shows that. */
-    private void compareOrEnforce() {
+    private void compare() {
+        otherHistory.run();
         if (followsLeader.getAsBoolean()) {
             comparison.run();
         } else {

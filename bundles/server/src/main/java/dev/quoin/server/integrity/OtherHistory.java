@@ -3,11 +3,11 @@ package dev.quoin.server.integrity;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.gocompat.datadir.DataLayout;
-import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.raft.LogConflicts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * deletes that file, and looks at the leader's log anew.
  */
 final class OtherHistory implements Runnable {
-    static final long INTERVAL_MILLIS = 250;
-
     private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);
 
     private final LogConflicts conflicts;

@@ -62,17 +62,21 @@ class LogConflictsTest {
 
     @Test
     void isOutvotedOnlyByALeaderThatStaysInOffice() {
-        assertThat(conflicts.refuses(raft, append(4, 11, 3, Entry.empty(4, 12)))).isTrue();
+        assertThat(conflicts.refuses(raft, append(4, 11, 3, Entry.empty(4, 12))))
+                .isTrue();
         for (int term = 4; term < 8; term++) {
             lead(term, 2 * ELECTION_TICKS);
         }
-        assertThat(conflicts.refuses(raft, Message.of(MessageType.VOTE, 1, 2, 8))).isTrue();
-        assertThat(conflicts.refuses(raft, Message.of(MessageType.VOTE, 1, 3, 8))).isFalse();
+        assertThat(conflicts.refuses(raft, Message.of(MessageType.VOTE, 1, 2, 8)))
+                .isTrue();
+        assertThat(conflicts.refuses(raft, Message.of(MessageType.VOTE, 1, 3, 8)))
+                .isFalse();
         assertThat(conflicts.outvotedBy()).isEmpty();
 
         lead(8, 4 * ELECTION_TICKS);
         assertThat(conflicts.outvotedBy()).contains(new LogConflicts.Conflict(2, 12));
-        assertThat(conflicts.refuses(raft, Message.of(MessageType.VOTE, 1, 3, 9))).isTrue();
+        assertThat(conflicts.refuses(raft, Message.of(MessageType.VOTE, 1, 3, 9)))
+                .isTrue();
     }
 
     private void lead(long term, int ticks) {

@@ -1,14 +1,14 @@
 package dev.quoin.spring;
 
-import java.nio.file.InvalidPathException;
-import java.io.IOException;
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.gocompat.net.MemberList;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,9 @@ record Copy(MemberList list, String name, boolean leftOut) {
     static final class MayBeMember implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return of(context.getEnvironment()).map(copy -> copy.isListed() || copy.leftOut()).orElse(true);
+            return of(context.getEnvironment())
+                    .map(copy -> copy.isListed() || copy.leftOut())
+                    .orElse(true);
         }
     }
 
@@ -87,7 +89,8 @@ record Copy(MemberList list, String name, boolean leftOut) {
             String host = hostName(environment);
             name = list.peerUrls().containsKey(host) ? host : withoutDomain(host);
         }
-        String directory = binder.bind("quoin.member.data-directory", String.class).orElse("");
+        String directory =
+                binder.bind("quoin.member.data-directory", String.class).orElse("");
         return Optional.of(new Copy(list, name, !list.peerUrls().containsKey(name) && wasListed(name, directory)));
     }
 
@@ -136,7 +139,8 @@ record Copy(MemberList list, String name, boolean leftOut) {
             refuseUnusedBundle(member, properties);
         }
         if (leftOut) {
-            LOG.info("quoin.members no longer lists {}, so its member runs only until the cluster has removed it", name);
+            LOG.info(
+                    "quoin.members no longer lists {}, so its member runs only until the cluster has removed it", name);
         } else if (!isListed()) {
             refuseSimilarName();
             if (member != null) {

@@ -1,7 +1,7 @@
 package dev.quoin.spring;
 
-import dev.quoin.embedded.MemberException;
 import dev.quoin.embedded.EmbeddedMember;
+import dev.quoin.embedded.MemberException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

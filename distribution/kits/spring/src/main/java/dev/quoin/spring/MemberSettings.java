@@ -77,10 +77,13 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
             throw Property.invalid(
                     "member.client-urls", member.clientUrls(), "a port with an SSL bundle needs an https URL");
         }
-        List<String> peerUrls = copy.filter(listed -> listed.isListed() && member.peerUrls().isEmpty())
+        List<String> peerUrls = copy.filter(
+                        listed -> listed.isListed() && member.peerUrls().isEmpty())
                 .map(listed -> List.of(requireNonNull(listed.list().peerUrls().get(listed.name()))))
                 .orElse(member.peerUrls());
-        if (member.peerSsl().hasBundle() && !hasHttps(peerUrls) && copy.filter(Copy::leftOut).isEmpty()) {
+        if (member.peerSsl().hasBundle()
+                && !hasHttps(peerUrls)
+                && copy.filter(Copy::leftOut).isEmpty()) {
             LOG.warn(
                     "the member's peer port has no TLS; once all members have quoin.member.peer-ssl.bundle, change their peer URLs to https");
         }

@@ -1,10 +1,9 @@
 package dev.quoin.compat.cluster;
 
-import java.util.stream.Collectors;
-import dev.quoin.itests.support.Await;
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,9 +128,15 @@ final class QuoinUpgradeTest {
                 .findFirst()
                 .orElseThrow()
                 .split(",", -1)[0];
-        Await.until("the leadership's transfer", () -> first.tryPrint(
-                        ROOT, "--endpoints=" + founders.get(1).endpoint() + "," + founders.get(2).endpoint(), "move-leader", id.strip())
-                .contains("Leadership transferred"));
+        Await.until(
+                "the leadership's transfer",
+                () -> first.tryPrint(
+                                ROOT,
+                                "--endpoints=" + founders.get(1).endpoint() + ","
+                                        + founders.get(2).endpoint(),
+                                "move-leader",
+                                id.strip())
+                        .contains("Leadership transferred"));
     }
 
     /** Returns the lines of {@code member list}. */

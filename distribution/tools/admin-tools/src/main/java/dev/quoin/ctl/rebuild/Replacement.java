@@ -1,6 +1,5 @@
 package dev.quoin.ctl.rebuild;
 
-import org.jspecify.annotations.Nullable;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces a member whose log is lost, or is of another history: one that went on under its id could vote twice in a term, and would have forgotten what
