@@ -8,7 +8,6 @@ import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.gocompat.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
-import dev.quoin.server.membership.MemberIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,7 +115,7 @@ public final class WalSource implements LogSource {
         Read last = reads.get(follower);
         if (last == null) {
             LOG.atInfo()
-                    .addKeyValue("remote-peer-id", MemberIds.hex(follower))
+                    .addKeyValue("remote-peer-id", Long.toHexString(follower))
                     .addKeyValue("from-index", from)
                     .log("sending entries from the WAL");
         } else {
