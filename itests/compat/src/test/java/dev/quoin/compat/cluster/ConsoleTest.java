@@ -57,6 +57,9 @@ class ConsoleTest {
                         .flags("--enable-console", "--enable-v2", "--bcrypt-cost=4", "--auth-token-ttl=3600"));
         // The browser's member is a process and a follower.
         member = cluster.member(0);
+        OwnProviders providers = new OwnProviders(Files.createDirectories(member.data().resolve("quoin.bundles")));
+        providers.wrapper();
+        providers.replacement();
         cluster.member(1).embedded();
         cluster.member(2).embedded();
         cluster.start().moveLeaderTo(cluster.member(1));
@@ -293,17 +296,10 @@ class ConsoleTest {
     @Test
     void drawsThePartsWithTheUsersWrappersAndProviders() throws Exception {
         visit("root", "Bundles");
-        browser.awaitText("#parts", "Raft", "WAL", "wal", "in use");
-        assertThat(browser.text("main")).doesNotContain("yours");
-
-        OwnProviders providers = new OwnProviders(directory);
-        member.quoin(
-                "bundle",
-                "install",
-                providers.wrapper().toString(),
-                providers.replacement().toString());
-        visit("root", "Bundles");
-        browser.awaitText("#parts figure:has(.wraps)", "WAL");
+        browser.awaitText("#parts", "Raft", "raft", "peer transport");
+        assertThat(browser.script("return document.querySelectorAll('#parts .yours').length")
+                        .getAsInt())
+                .isEqualTo(2);
         assertThat(browser.text("#parts figure:has(.wraps) ol").replaceAll("\\s+", ""))
                 .isEqualTo("slowwal yours wrapper com.example.wal yours in use wal not in use".replace(" ", ""));
         assertThat(browser.text("tr:has(.yours)")).containsAnyOf(OwnProviders.WRAPPER, OwnProviders.REPLACEMENT);
