@@ -52,6 +52,20 @@ class MemberListFlagsTest {
     }
 
     @Test
+    void aMemberThatTheListLeavesOutKeepsItsUrlsButAMistypedNameIsRefused() throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("c/member/snap")).resolve("listed-as"),
+                "c=http://c.test:2380\n");
+        String data = "--data-dir=" + directory.resolve("c");
+        Settings settings = Launched.with(directory, "--name=c", data, "--members=a=http://a.test:2380")
+                .settings();
+        assertThat(settings.list("advertise-client-urls")).containsExactly("http://c.test:2379");
+        assertThat(Launched.with(directory, "--name=cc", data, "--members=a=http://a.test:2380")
+                        .plan())
+                .isEmpty();
+    }
+
+    @Test
     void aClientUrlThatIsNotListenedOnIsRefused() throws IOException {
         Launched launched = Launched.with(
                 directory, "--name=a", "--members=a=http://a.test:2380", "--listen-client-urls=http://0.0.0.0:4001");

@@ -1,7 +1,6 @@
 package dev.quoin.server.admission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
@@ -27,9 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the steps of a running member. Each future has the reason why its step has failed, or the empty string. Any thread. */
+/** Carries out the steps of a running member.  Any thread. */
 final class Actions {
-    static final String BUSY = "another membership change is under way";
 
     private static final Logger LOG = LoggerFactory.getLogger(Actions.class);
 
@@ -39,6 +37,7 @@ final class Actions {
     private final OwnState own;
     private final MembershipFiles files;
     private final AutomaticMembership.Listener listener;
+    private final Path forceRequest;
 
     /** Whether the data directory is about to be opened anew. */
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -46,9 +45,9 @@ final class Actions {
     /** Raft drops a configuration change while another is pending. */
     private final AtomicBoolean changing = new AtomicBoolean();
 
-    private volatile CompletableFuture<Void> clientCall = completedFuture(null);
+    private volatile CompletableFuture<Void> clientCall = CompletableFuture.allOf();
 
-    interface FileChange {
+    private interface FileChange {
         void run() throws IOException;
     }
 
@@ -65,42 +64,46 @@ final class Actions {
         this.own = own;
         this.files = files;
         this.listener = listener;
+        forceRequest = member.options().directory().forceRequest();
     }
 
-    CompletableFuture<String> take(Step step) {
+    AutomaticMembership.Listener listener() {
+        return listener;
+    }
+
+    CompletableFuture<Void> take(@Nullable Step step) {
         if (step instanceof Step.StandApart apart) {
-            return take(apart.meanwhile().orElse(Step.SERVE));
+            return take(apart.meanwhile());
         } else if (step instanceof Step.SetAside && ending.compareAndSet(false, true)) {
             pipeline.guard().stop();
-            return write(() -> {
-                files.setObsolete(step.problem());
-                listener.reopen();
-            });
+            return write(() -> files.setObsolete(step.problem())).thenRun(listener::reopen);
         } else if (step instanceof Step.Force && ending.compareAndSet(false, true)) {
-            return write(this::force);
+            LOG.warn("found {}; restarting as the only member of the cluster", forceRequest);
+            return write(() -> files.acceptForce(member.applied().get(), own.writes()))
+                    .thenRun(listener::reopen);
         } else if (step instanceof Step.DropForce drop) {
-            LOG.warn("deleting {}: {}", member.options().directory().forceRequest(), drop.reason());
+            LOG.warn("deleting {}: {}", forceRequest, drop.reason());
             return write(files::deleteForceRequest);
         } else if (step instanceof Step.AskToJoin ask) {
-            return own.survey()
-                    .post(ask.url(), PeerSurvey.JOIN_PATH, own.get(member.id()))
-                    .thenApply(PeerSurvey.Outcome::text);
+            return own.survey().post(List.of(ask.url()), PeerSurvey.JOIN_PATH, own.get(member.id()));
         } else if (step instanceof Step.AskAsClient ask) {
             clientCall = member.dependencies().discovery().promote(member.id(), ask.urls());
-            return clientCall.handle((done, failure) -> failure == null ? "" : PeerSurvey.text(failure));
+            return clientCall;
         } else if (step instanceof Step.Announce announcement) {
-            return announce(announcement);
+            return own.survey()
+                    .post(announcement.witnesses(), PeerSurvey.REACH_PATH, own.get(member.id()))
+                    .thenRun(() -> announce(announcement.entry()));
         } else if (step instanceof Step.Add add) {
             String context = MembershipJson.addition(add.learner(), add.beyondLimit());
-            return change(done -> propose(ConfChangeType.ADD_LEARNER_NODE, add.learner(), context, done));
+            return change(done ->
+                    propose(ConfChangeType.ADD_LEARNER_NODE, add.learner().id(), context, done));
         } else if (step instanceof Step.Promote promotion) {
-            return change(done -> cluster.promotions()
-                    .promoteAdmitted(promotion.learner().id(), (members, failure) -> done.accept(failure)));
+            long id = promotion.learner().id();
+            return change(done -> cluster.promotions().promoteAdmitted(id, (members, failure) -> done.accept(failure)));
         } else if (step instanceof Step.Remove removal) {
-            return change(done -> {
-                LOG.warn("removing {}, because {}", removal.member().describe(), removal.reason());
-                propose(ConfChangeType.REMOVE_NODE, removal.member(), Removal.REPLACED.note(), done);
-            });
+            LOG.warn("removing {}, because {}", removal.member().describe(), removal.reason());
+            return change(
+                    done -> propose(ConfChangeType.REMOVE_NODE, removal.member().id(), Removal.REPLACED.note(), done));
         } else if (step instanceof Step.HandOver) {
             return change(done -> cluster.transfers().away(() -> done.accept(null)));
         } else if (step instanceof Step.Refuse) {
@@ -108,139 +111,103 @@ final class Actions {
         } else if (step instanceof Step.Stop) {
             listener.removed();
         }
-        return completedFuture("");
+        return CompletableFuture.allOf();
     }
 
     /** Dials the members of this history where they say that they are, and records that this member has joined once it votes. */
     void keepUp(View view) {
-        List<PeerState> states = view.states();
         for (PeerState peer : view.states(Relation.SAME)) {
             // The recorded URLs stay, because a member that returns to them changes nothing in the log.
-            List<String> recorded =
-                    view.own().member(peer.id()).map(ClusterMember::peerUrls).orElse(List.of());
-            if ((!peer.self().isAt(recorded) || !view.isConnected(peer.self()))
-                    && peer.removal() == Removal.NONE
-                    && !member.membership().removed(peer.id())
-                    && states.stream().filter(other -> other.id() == peer.id()).count() == 1) {
-                member.transport()
-                        .putPeer(
-                                peer.id(),
-                                Stream.concat(peer.self().peerUrls().stream(), recorded.stream())
-                                        .distinct()
-                                        .toList());
+            List<String> recorded = Addresses.urlsOf(view.members(each -> each.id() == peer.id()));
+            View.Link link = view.link(peer.self());
+            boolean isMember = peer.removal() == Removal.NONE && link.removal() == Removal.NONE;
+            boolean isUnique = view.states(other -> other.id() == peer.id()).size() == 1;
+            if (isMember && isUnique && (!link.connected() || !peer.self().isAt(recorded))) {
+                Stream<String> urls = Stream.concat(peer.self().peerUrls().stream(), recorded.stream());
+                member.transport().putPeer(peer.id(), urls.distinct().toList());
             }
         }
-        if (view.own().isCaughtUp() && view.own().voters().stream().anyMatch(voter -> voter.id() == member.id())) {
-            if (own.set(Fact.LEAVING, false)) {
-                var unused = write(files::clearDeparture);
-            }
-            if (own.endJoining()) {
-                LOG.info("this member has joined the cluster as a voting member");
-                var unused = write(() -> files.setJoining(List.of()));
-            }
+        boolean votes = view.own().isCaughtUp()
+                && !view.voters(voter -> voter.id() == member.id()).isEmpty();
+        if (votes && own.set(Fact.LEAVING, false)) {
+            var unused = write(files::clearDeparture);
         }
+        if (votes && own.has(Fact.JOINING)) {
+            LOG.info("this member has joined the cluster as a voting member");
+            var unused = endJoining();
+        }
+    }
+
+    CompletableFuture<Void> endJoining() {
+        return own.set(Fact.JOINING, false) ? write(() -> files.setJoining(List.of())) : CompletableFuture.allOf();
     }
 
     /** A member that still replays its log would be forced with less than it has. */
     boolean findsForceRequest() {
-        return member.applied().get() >= member.loop().committed()
-                && member.dependencies()
-                        .disk()
-                        .exists(member.options().directory().forceRequest());
-    }
-
-    private void force() throws IOException {
-        Path request = member.options().directory().forceRequest();
-        LOG.warn("found {}; restarting as the only member of the cluster", request);
-        files.setForced(new MembershipFiles.AcceptedForce(member.applied().get(), own.writes()));
-        files.deleteForceRequest();
-        listener.reopen();
+        boolean replays = member.applied().get() < member.loop().committed();
+        return !replays && member.dependencies().disk().exists(forceRequest);
     }
 
     /** Makes a linearizable read. The future never completes on a member that stops, since that says nothing about the quorum. */
-    CompletableFuture<String> confirmQuorum() {
-        CompletableFuture<String> outcome = new CompletableFuture<>();
+    CompletableFuture<Void> confirmQuorum() {
+        CompletableFuture<Void> outcome = new CompletableFuture<>();
         pipeline.reads().whenLinearizable(failure -> {
             if (failure == null || !failure.text().equals(EtcdError.STOPPED.text())) {
-                outcome.complete(failure == null ? "" : failure.text());
+                complete(outcome, failure);
             }
         });
         return outcome;
     }
 
-    /** etcd and releases before 1.4 cannot try a URL, so it is recorded untried if there are only such witnesses. */
-    private CompletableFuture<String> announce(Step.Announce step) {
-        PeerState self = own.get(member.id());
-        return PeerSurvey.all(step.witnesses().stream()
-                        .map(url -> own.survey().post(url, PeerSurvey.REACH_PATH, self))
-                        .toList())
-                .thenApply(all -> {
-                    List<PeerSurvey.Outcome> tried = all.stream()
-                            .filter(outcome -> outcome.status() != PeerSurvey.NOT_FOUND)
-                            .toList();
-                    if (!tried.isEmpty() && tried.stream().noneMatch(outcome -> outcome.status() == PeerSurvey.OK)) {
-                        return tried.get(0).text();
-                    }
-                    LOG.atInfo()
-                            .addKeyValue("to", step.entry().peerUrls())
-                            .log("telling the cluster this member's new peer URLs");
-                    // The next round does not wait, because Raft silently drops a change while another member's is
-                    // pending.
-                    propose(
-                            ConfChangeType.UPDATE_NODE,
-                            step.entry(),
-                            MembershipJson.member(step.entry()),
-                            failure -> {});
-                    return "";
-                });
+    /** The next round does not wait for the outcome, because Raft silently drops a change while another member's is pending. */
+    private void announce(ClusterMember entry) {
+        LOG.atInfo().addKeyValue("to", entry.peerUrls()).log("telling the cluster this member's new peer URLs");
+        propose(ConfChangeType.UPDATE_NODE, entry.id(), MembershipJson.member(entry), failure -> {});
     }
 
-    private void propose(
-            ConfChangeType type, ClusterMember subject, String context, Consumer<@Nullable MemberException> done) {
+    private void propose(ConfChangeType type, long id, String context, Consumer<@Nullable MemberException> done) {
         pipeline.proposals()
                 .propose(
-                        proposal -> ConfChange.single(proposal, type, subject.id(), context.getBytes(UTF_8)),
+                        proposal -> ConfChange.single(proposal, type, id, context.getBytes(UTF_8)),
                         outcome -> done.accept(outcome.failure()));
     }
 
-    private CompletableFuture<String> change(Consumer<Consumer<@Nullable MemberException>> start) {
+    private CompletableFuture<Void> change(Consumer<Consumer<@Nullable MemberException>> start) {
         if (!changing.compareAndSet(false, true)) {
-            return completedFuture(BUSY);
+            return PeerSurvey.refusal("another membership change is under way");
         }
-        CompletableFuture<String> outcome = new CompletableFuture<>();
+        CompletableFuture<Void> outcome = new CompletableFuture<>();
         start.accept(failure -> {
             changing.set(false);
-            outcome.complete(failure == null ? "" : failure.text());
+            complete(outcome, failure);
         });
         return outcome;
     }
 
-    CompletableFuture<String> write(FileChange change) {
-        CompletableFuture<String> written = new CompletableFuture<>();
-        write(change, written);
-        return written;
+    private static void complete(CompletableFuture<Void> outcome, @Nullable MemberException failure) {
+        var unused = failure == null ? outcome.complete(null) : outcome.completeExceptionally(failure);
     }
 
-    private void write(FileChange change, CompletableFuture<String> written) {
+    private CompletableFuture<Void> write(FileChange change) {
+        CompletableFuture<Void> written = new CompletableFuture<>();
         boolean queued = pipeline.workers().maintain(() -> {
             try {
                 change.run();
-                written.complete("");
+                written.complete(null);
             } catch (IOException e) {
                 listener.failed(e);
             }
         });
         if (!queued) {
-            pipeline.timer().after(Rounds.ROUND_MILLIS, () -> write(change, written));
+            pipeline.timer().after(Rounds.ROUND_MILLIS, () -> {
+                var unused = write(change).thenAccept(written::complete);
+            });
         }
+        return written;
     }
 
-    /** Returns whether a call of {@code --join} is under way. It has to clean up even after the promotion. */
-    boolean isCalling() {
-        return !clientCall.isDone();
-    }
-
-    void stop() {
-        clientCall.cancel(true);
+    /** Returns the last call of {@code --join}, which has to clean up even after the promotion. */
+    CompletableFuture<Void> clientCall() {
+        return clientCall;
     }
 }

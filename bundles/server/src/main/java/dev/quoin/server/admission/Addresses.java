@@ -2,15 +2,15 @@ package dev.quoin.server.admission;
 
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.server.admission.Histories.Relation;
-import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Mode;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.PeerUrls;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of the {@link Planner} that keeps a member's recorded peer URLs current (D10). The member proposes the change itself, over the
+ * The part of the {@link Planner} that keeps a member's recorded peer URLs current (D14). The member proposes the change itself, over the
  * connections that it has opened, so it needs no credentials, and the leader may be etcd.
  */
 final class Addresses {
@@ -18,90 +18,61 @@ final class Addresses {
 
     static Optional<Step> update(View view) {
         PeerState own = view.own();
-        ClusterMember entry = ownEntry(view).orElse(null);
-        if (entry == null || !hasMoved(view)) {
+        List<PeerState> peers = view.states(Relation.SAME);
+        // A member that needs a snapshot catches up only after the leader has its address.
+        PeerState source = own.isCaughtUp()
+                ? own
+                : peers.stream().filter(PeerState::leads).findFirst().orElse(own);
+        ClusterMember entry = source.member(own.id());
+        List<String> advertised = own.self().peerUrls();
+        if (entry == null || entry.isAt(advertised) || (view.mode() != Mode.LIST && works(view, entry))) {
             return Optional.empty();
         }
-        List<String> advertised = own.self().peerUrls();
         List<ClusterMember> others =
-                members(view).stream().filter(other -> other.id() != own.id()).toList();
-        List<String> taken =
-                others.stream().flatMap(other -> other.peerUrls().stream()).toList();
-        boolean isLocal = advertised.stream().allMatch(EtcdUrls::isLocal)
-                && !taken.isEmpty()
-                && taken.stream().noneMatch(EtcdUrls::isLocal);
-        if (isLocal || !PeerUrls.valid(advertised, own.clusterVersion())) {
-            return Optional.of(Obstacle.UNUSABLE_URL.with(String.join(",", advertised)));
-        }
+                source.members().stream().filter(other -> other != entry).toList();
+        List<ClusterMember> holders = others.stream()
+                .filter(other -> !Collections.disjoint(other.peerUrls(), advertised))
+                .toList();
         List<String> urls = spelledBeside(others, advertised);
-        Optional<ClusterMember> holder = others.stream()
-                .filter(other -> other.peerUrls().stream().anyMatch(advertised::contains))
-                .findFirst();
-        if (holder.isPresent() && (view.mode() == Mode.JOIN || entry.isAt(urls))) {
+        boolean areRemote = !others.isEmpty() && urlsOf(others).stream().noneMatch(EtcdUrls::isLocal);
+        if ((areRemote && advertised.stream().allMatch(EtcdUrls::isLocal))
+                || !PeerUrls.valid(advertised, own.clusterVersion())) {
+            return Optional.of(Obstacle.UNUSABLE_URL.with(String.join(",", advertised)));
+        } else if (!holders.isEmpty() && (view.mode() != Mode.LIST || entry.isAt(urls))) {
             // A holder that runs is about to announce another URL. A silent one may stay until the lists have changed.
-            return holder.filter(other -> view.mode() == Mode.JOIN || view.hears(other))
-                    .map(other -> Obstacle.URL_IN_USE.with(other.describe()));
+            boolean waits = view.mode() != Mode.LIST || holders.stream().anyMatch(view::hears);
+            return waits ? Optional.of(Obstacle.URL_IN_USE.with(Advice.describe(holders))) : Optional.empty();
         } else if (own.leader() == 0) {
             return Optional.of(Obstacle.NOT_CAUGHT_UP.with());
         }
+        List<String> witnesses = peers.isEmpty()
+                ? urlsOf(view.members(
+                        other -> other.id() != own.id() && view.link(other).connected()))
+                : peers.stream().map(view::urlOf).toList();
         String problem = "the cluster has this member at " + String.join(",", entry.peerUrls()) + ", and not at "
                 + String.join(",", advertised);
         return Optional.of(new Step.Announce(
-                new ClusterMember(own.id(), urls, entry.learner(), "", List.of()), witnesses(view, others), problem));
+                new ClusterMember(own.id(), urls, entry.learner(), "", List.of()), witnesses, problem));
     }
 
     /** With {@code --join}, URLs that work are left alone: an operator may have set them, since etcd reads the flag only at the first start. */
-    static boolean hasMoved(View view) {
-        return ownEntry(view)
-                .filter(entry -> !entry.isAt(view.own().self().peerUrls()))
-                .filter(entry -> view.mode() == Mode.LIST
-                        || (view.links().reachedBy().isEmpty()
-                                && view.answersAt(entry.peerUrls())
-                                        .flatMap(answer -> answer.state().stream())
-                                        .noneMatch(view.own()::isSameProcessAs)))
-                .isPresent();
+    private static boolean works(View view, ClusterMember entry) {
+        return isReached(view) || entry.peerUrls().stream().anyMatch(url -> view.leadsTo(url, view.own()));
     }
 
-    static Optional<ClusterMember> ownEntry(View view) {
-        return members(view).stream()
-                .filter(each -> each.id() == view.own().id())
-                .findFirst();
+    static boolean isReached(View view) {
+        return !view.members(other -> view.link(other).dialsIn()).isEmpty();
     }
 
-    /** A member that needs a snapshot catches up only after the leader has its address, so it goes by the leader's members until then. */
-    private static List<ClusterMember> members(View view) {
-        PeerState own = view.own();
-        List<ClusterMember> local =
-                own.member(own.id()).isPresent() ? own.members() : view.memory().joining();
-        return view.states(Relation.SAME).stream()
-                .filter(other -> other.leads() && !own.isCaughtUp())
-                .findFirst()
-                .map(PeerState::members)
-                .orElse(local);
+    static List<String> urlsOf(List<ClusterMember> members) {
+        return members.stream().flatMap(member -> member.peerUrls().stream()).toList();
     }
 
-    private static List<String> witnesses(View view, List<ClusterMember> others) {
-        List<String> answering = view.answers().stream()
-                .filter(answer -> answer.state()
-                        .filter(state -> view.relation(state) == Relation.SAME)
-                        .isPresent())
-                .map(Answer::url)
-                .toList();
-        return answering.isEmpty()
-                ? others.stream()
-                        .filter(view::isConnected)
-                        .flatMap(other -> other.peerUrls().stream())
-                        .toList()
-                : answering;
-    }
-
-    /**
-     * No two members may have the same URL, so a member would wait for the former holder of its address. A leading zero in the port leads to
-     * the same address meanwhile.
-     */
+    /** No two members may have the same URL. A leading zero in the port leads to the same address until its former holder has gone. */
     static List<String> spelledBeside(List<ClusterMember> others, List<String> urls) {
+        List<String> taken = urlsOf(others);
         return urls.stream()
-                .map(url -> others.stream().anyMatch(other -> other.peerUrls().contains(url)) ? respelled(url) : url)
+                .map(url -> taken.contains(url) ? respelled(url) : url)
                 .toList();
     }
 
@@ -111,7 +82,6 @@ final class Addresses {
     }
 
     private static String respelled(String url) {
-        int port = url.lastIndexOf(':') + 1;
-        return url.substring(0, port) + "0" + url.substring(port);
+        return url.replaceFirst(":(\\d+)$", ":0$1");
     }
 }

@@ -59,7 +59,7 @@ final class Admissions {
 
     /** Passes on the state that another process has posted about itself, and responds with the obstacle or with an empty text. */
     private void respond(
-            HttpRequest request, HttpResponder responder, Function<PeerState, CompletableFuture<String>> handler) {
+            HttpRequest request, HttpResponder responder, Function<PeerState, CompletableFuture<Void>> handler) {
         if (Responses.refusedMethod(request, responder, "POST")) {
             return;
         }
@@ -70,60 +70,54 @@ final class Admissions {
                 || claim.id() == 0
                 || !claim.self().started()
                 || claim.self().peerUrls().size() > URLS_MAX
-                || !PeerUrls.valid(claim.self().peerUrls(), member.membership().clusterVersion())
+                || claim.self().peerUrls().isEmpty()
                 || !PeerUrls.valid(urlsOf(claim), member.membership().clusterVersion())) {
             Responses.refuse(responder, 400, Map.of(), "the request has no valid member ID, name and peer URLs");
         } else if (!requests.tryAcquire()) {
             Responses.refuse(responder, 429, Map.of(), member.options().name() + " has too many such requests");
         } else {
-            var unused = completedFuture(claim).thenCompose(handler).whenComplete((obstacle, failure) -> {
+            var unused = completedFuture(claim).thenCompose(handler).whenComplete((done, refusal) -> {
                 requests.release();
-                String text = failure == null ? obstacle : PeerSurvey.text(failure);
-                responder.respond(text.isEmpty() ? PeerSurvey.OK : 409, Responses.TEXT, text + "\n");
+                String text = refusal == null ? "" : PeerSurvey.text(refusal);
+                responder.respond(refusal == null ? PeerSurvey.OK : 409, Responses.TEXT, text + "\n");
             });
         }
     }
 
     private static List<String> urlsOf(PeerState claim) {
-        return Stream.concat(
-                        claim.self().peerUrls().stream(),
-                        Stream.ofNullable(claim.listed().get(claim.name())))
+        return Stream.concat(claim.self().peerUrls().stream(), Stream.ofNullable(claim.listedUrl()))
                 .distinct()
                 .toList();
     }
 
     /** The read lets this member apply all earlier changes before it decides. */
-    private CompletableFuture<String> admit(PeerState newcomer) {
+    private CompletableFuture<Void> admit(PeerState newcomer) {
         if (!own.get(member.id()).admits()) {
-            return completedFuture(member.options().name() + " does not serve as a voter with --members");
+            return PeerSurvey.refusal(member.options().name() + " does not serve as a voter with --members");
         }
-        return own.askAll(urlsOf(newcomer))
-                .thenCompose(answers -> actions.confirmQuorum()
-                        .thenCompose(
-                                refusal -> refusal.isEmpty() ? decide(newcomer, answers) : completedFuture(refusal)));
+        return own.ask(Stream.concat(own.allUrls().stream(), urlsOf(newcomer).stream())
+                        .toList())
+                .thenCompose(answers -> actions.confirmQuorum().thenCompose(done -> decide(newcomer, answers)));
     }
 
-    private CompletableFuture<String> decide(PeerState newcomer, List<Answer> answers) {
+    private CompletableFuture<Void> decide(PeerState newcomer, List<Answer> answers) {
         Membership membership = member.membership();
-        boolean hasRoom =
-                new ConfChangeRules(membership, member.options().cluster().maxLearners()).takesLearner();
-        Set<Fact> facts = hasRoom ? Set.of(Fact.ROOM_FOR_LEARNER) : Set.of();
-        Step step = Planner.next(own.view(View.Occasion.JOIN_REQUEST, membership.members(), answers, facts, newcomer));
-        return step instanceof Step.Wait ? completedFuture(step.problem()) : actions.take(step);
+        ConfChangeRules rules =
+                new ConfChangeRules(membership, member.options().cluster().maxLearners());
+        Set<Fact> facts = rules.takesLearner() ? Set.of(Fact.ROOM_FOR_LEARNER) : Set.of();
+        Step step = Planner.next(own.view(membership.members(), answers, facts, newcomer));
+        return step instanceof Step.Wait ? PeerSurvey.refusal(step.problem()) : actions.take(step);
     }
 
     /** The connections that a member has say nothing about its URL, since they may have been made to its former one. */
-    private CompletableFuture<String> reach(PeerState other) {
+    private CompletableFuture<Void> reach(PeerState other) {
         String name = member.options().name();
         if (other.clusterId() != member.clusterId() || member.membership().member(other.id()) == null) {
-            return completedFuture(name + " does not know this member");
+            return PeerSurvey.refusal(name + " does not know this member");
         }
-        return own.survey()
-                .ask(other.self().peerUrls(), other.id())
-                .thenApply(answers -> answers.stream()
-                                .flatMap(answer -> answer.state().stream())
-                                .anyMatch(other::isSameProcessAs)
-                        ? ""
-                        : name + " cannot reach it there; correct the URL");
+        return own.ask(other.self().peerUrls())
+                .thenCompose(answers -> answers.stream().map(Answer::state).anyMatch(other::isSameProcessAs)
+                        ? CompletableFuture.allOf()
+                        : PeerSurvey.refusal(name + " cannot reach it there; correct the URL"));
     }
 }

@@ -6,6 +6,7 @@ import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.View.Mode;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
+import dev.quoin.server.membership.Removal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,31 +24,28 @@ final class Advice {
             return "";
         }
         List<String> warnings = new ArrayList<>();
+        List<ClusterMember> namesakes = VoteRules.namesakes(view, own);
         if (own.self().learner() && VoteRules.isDenied(view, own)) {
-            warnings.add("this member serves without a vote, because "
-                    + VoteRules.runningNamesake(view, own)
-                            .map(other -> other.describe() + " has its name. Stop that member")
-                            .orElseGet(() -> "no majority of the voters list its name and URL. Restart them with a"
-                                    + " --members that does, or run " + etcdctl(view, "promote", own.id())));
+            warnings.add(
+                    namesakes.isEmpty()
+                            ? "this member serves without a vote, because no majority of the voters list its name and URL."
+                                    + " Restart them with a --members that does, or run "
+                                    + etcdctl(view, "promote", own.id())
+                            : "this member serves without a vote until you stop " + describe(namesakes));
         }
-        List<ClusterMember> unlisted = own.voters().stream()
-                .filter(voter -> !VoteRules.keeps(view, own.listed(), voter))
-                .toList();
-        for (ClusterMember voter : unlisted) {
+        for (ClusterMember voter : view.voters(each -> VoteRules.drops(view, own.self(), each))) {
             warnings.add("the quorum still counts " + voter.describe()
                     + ", which --members does not list. Restart it and"
                     + " a majority of the voters with this list, or run " + etcdctl(view, "remove", voter.id()));
         }
-        List<PeerState> others = view.otherHistories();
-        if (!others.isEmpty()) {
-            warnings.add("the data of " + names(others) + " is of another cluster");
+        if (!view.otherHistories().isEmpty()) {
+            warnings.add("the data of " + names(view.otherHistories()) + " is of another cluster");
         }
         return String.join("; ", warnings);
     }
 
     private static String etcdctl(View view, String change, long id) {
-        String endpoints = view.own().voters().stream()
-                .filter(view::isConnected)
+        String endpoints = view.voters(voter -> view.link(voter).connected()).stream()
                 .flatMap(voter -> voter.clientUrls().stream())
                 .collect(Collectors.joining(","));
         return "'etcdctl --endpoints " + ShellWords.quote(endpoints) + " member " + change + " " + MemberIds.hex(id)
@@ -58,7 +56,7 @@ final class Advice {
     static String apart(View view, List<PeerState> others) {
         PeerState own = view.own();
         if (others.isEmpty()) {
-            return "it serves no client, because " + view.memory().otherLeader();
+            return "the leader of a cluster with its IDs but another history calls it, so it serves no client; see its log";
         }
         List<PeerState> different = others.stream()
                 .filter(other -> view.relation(other) == Relation.DIFFERENT)
@@ -88,7 +86,7 @@ final class Advice {
         return "'echo " + DataLayout.GIVEN_UP + " > " + path(member, file) + "'";
     }
 
-    static Step lostQuorum(String loss, List<PeerState> survivors) {
+    static Step lostQuorum(List<PeerState> survivors, String loss) {
         PeerState newest = Collections.max(
                 survivors,
                 Comparator.comparingLong(PeerState::revision)
@@ -99,15 +97,15 @@ final class Advice {
                 loss, path(newest, DataLayout.FORCE_REQUEST), names(List.of(newest)), sides(survivors));
     }
 
-    static String copyOf(PeerState original) {
-        return "the data directory is a copy of that of " + original.self().describe() + ", which is running";
-    }
-
-    static String removedByList(View view) {
-        return view.mode() == Mode.LIST
-                ? "--members no longer lists its name"
-                : "it was silent, and the other members' --members did not list its name, or gave its place to a new"
-                        + " member. To keep a member, add it to their list";
+    static String removal(Mode mode, Removal removal) {
+        return switch (removal) {
+            case NONE -> "no other member has told the cause";
+            case REQUESTED -> "a client has asked for that, or another member was forced to continue alone";
+            case REPLACED ->
+                mode == Mode.LIST
+                        ? "--members no longer lists its name"
+                        : "it was silent, and the others' --members lacks its name or gives its place to another member";
+        };
     }
 
     static String side(PeerState member) {
@@ -125,8 +123,8 @@ final class Advice {
         return PeerSurvey.oneLine(members.stream().map(PeerState::name).collect(Collectors.joining(", ")));
     }
 
-    static String describe(List<ClusterMember> members, String separator) {
-        return members.stream().map(ClusterMember::describe).collect(Collectors.joining(separator));
+    static String describe(List<ClusterMember> members) {
+        return members.stream().map(ClusterMember::describe).collect(Collectors.joining(" and "));
     }
 
     /** Returns the path of a file in a member's data directory, as a word for a shell. */

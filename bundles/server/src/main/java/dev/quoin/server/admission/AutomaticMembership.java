@@ -7,7 +7,6 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Mode;
-import dev.quoin.server.admission.View.Occasion;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
@@ -22,7 +21,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +32,10 @@ public final class AutomaticMembership {
     public static final long PROMOTION_MILLIS = Rounds.TICK_MILLIS;
 
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticMembership.class);
-    private static final int REMOVAL_ATTEMPTS = 5;
 
     private final MemberContext member;
     private final RequestPipeline pipeline;
-    private final Listener listener;
+
     private final MembershipFiles files;
     private final OwnState own;
     private final Actions actions;
@@ -73,13 +70,13 @@ public final class AutomaticMembership {
             throws IOException {
         this.member = member;
         this.pipeline = pipeline;
-        this.listener = listener;
+
         MemberOptions options = member.options();
         files = new MembershipFiles(options.directory(), member.dependencies().disk());
         own = new OwnState(member, auth, files, booted.isJustRestored());
         actions = new Actions(member, pipeline, cluster, own, files, listener);
         admissions = new Admissions(member, own, actions);
-        rounds = new Rounds(member, pipeline, own, actions, listener);
+        rounds = new Rounds(member, pipeline, own, actions);
         logged = isActive() ? logged(booted, member.dependencies().rafts()) : List.of();
         own.set(Fact.JUST_RESTORED, options.isListed() && booted.isJustRestored() && logged.size() > 1);
         String listedUrl = options.listedUrls().get(options.name());
@@ -117,19 +114,17 @@ public final class AutomaticMembership {
         if (!isActive() || member.options().cluster().forceNewCluster()) {
             return;
         }
-        List<String> urls = Stream.concat(
-                        member.options().listedUrls().values().stream(),
-                        logged.stream().flatMap(each -> each.peerUrls().stream()))
-                .toList();
-        List<Answer> answers = own.survey().ask(urls, member.id()).join();
-        Step step = Planner.next(own.view(Occasion.START, logged, answers, Set.of(), null));
+        Stream<String> urls =
+                Stream.concat(member.options().listedUrls().values().stream(), Addresses.urlsOf(logged).stream());
+        List<Answer> answers = own.ask(urls.toList()).join();
+        Step step = Planner.next(own.view(logged, answers, Set.of(Fact.BEFORE_RAFT), null));
         if (step instanceof Step.SetAside) {
             files.setObsolete(step.problem());
             throw new ObsoleteData.FoundException(step.problem());
         } else if (step instanceof Step.Refuse) {
             throw new BootException(step.problem());
         }
-        rounds.answeredAtStart(answers);
+        own.answered(answers);
     }
 
     /** Returns whether Raft may get messages. A restored member takes none until it has asked the others. Any thread. */
@@ -150,13 +145,13 @@ public final class AutomaticMembership {
 
     /** Returns whether the member has caught up, and knows whether it is {@link #apart}. Any thread. */
     public boolean hasDecided() {
-        return rounds.hasDecided();
+        return rounds.status().decided();
     }
 
     /** Returns why the member serves no client although it may have a leader, or the empty string. Any thread. */
     public String apart() {
         Rounds.Status status = rounds.status();
-        return status.serving() == Rounds.Serving.APART ? status.problem() : "";
+        return status.apart() ? status.problem() : "";
     }
 
     /** Keeps the member from serving until its next start, because its log has shown another history. Any thread. */
@@ -170,7 +165,7 @@ public final class AutomaticMembership {
     }
 
     public void stop() {
-        actions.stop();
+        actions.clientCall().cancel(true);
     }
 
     /** Answers another member's request, and returns false if it is not for this package. Runs on an event loop. */
@@ -190,60 +185,50 @@ public final class AutomaticMembership {
 
     /** Returns whether the member has taken its place, and needs no further call to have joined. Any thread. */
     public boolean hasJoined() {
-        return problem().isEmpty() && !actions.isCalling();
+        return problem().isEmpty() && actions.clientCall().isDone();
     }
 
     /** Another member has refused this one as removed. A member of {@code --members} checks that, because a forced member says it too. */
     public void toldOfRemoval(long sender) {
         if (own.mode() == Mode.LIST && member.membership().member(sender) != null) {
-            own.refusedBy(sender);
+            own.set(Fact.REFUSED, true);
         } else {
-            listener.removed();
+            actions.listener().removed();
         }
     }
 
     /** Lets a removed member join anew if it may, and otherwise logs the cause and runs {@code stayOut}. */
     public void afterRemoval(Runnable stayOut) {
-        afterRemoval(REMOVAL_ATTEMPTS, stayOut);
-    }
-
-    private void afterRemoval(int attempts, Runnable stayOut) {
-        CompletableFuture<List<Answer>> asked = member.membership().removed(member.id())
-                ? CompletableFuture.completedFuture(List.of())
-                : own.askAll(List.of());
-        var unused = asked.thenCompose(answers -> {
-            Step step = Planner.next(
-                    own.view(Occasion.REMOVED, answers, attempts == 1 ? Set.of(Fact.LAST_ATTEMPT) : Set.of()));
-            if (step instanceof Step.Wait) {
-                pipeline.timer().after(Rounds.ROUND_MILLIS, () -> afterRemoval(attempts - 1, stayOut));
-            } else if (step instanceof Step.Stop) {
-                LOG.warn("this member was removed from its cluster: {}", step.problem());
-                // Its next start must not take it for a member that has never finished joining.
-                if (own.endJoining()) {
-                    return actions.write(() -> files.setJoining(List.of())).thenRun(stayOut);
-                }
-                stayOut.run();
-                return CompletableFuture.allOf();
+        boolean knowsCause = member.membership().removed(member.id());
+        var unused = own.ask(knowsCause ? List.of() : own.allUrls()).thenCompose(answers -> {
+            Step step = Planner.next(own.view(member.membership().members(), answers, Set.of(Fact.REMOVED), null));
+            if (step instanceof Step.SetAside) {
+                return actions.take(step);
             }
-            return actions.take(step).thenRun(() -> {});
+            LOG.warn("this member was removed from its cluster: {}", step.problem());
+            // Its next start must not take it for a member that has never finished joining.
+            return actions.endJoining().thenRun(stayOut);
         });
     }
 
     /** The log lacks entries that this member has acknowledged. Returns whether the member joins anew. */
     public boolean logIsOutdated() {
-        return setsAside(Occasion.OUTDATED_LOG);
+        return setsAside(Fact.LOG_OUTDATED, "");
     }
 
     /** The leader of another history with this member's IDs has sent a message. */
     public void heardOtherLeader(String what) {
-        own.heardOtherLeader(what);
-        setsAside(Occasion.OTHER_LEADER);
+        if (own.mode() == Mode.LIST) {
+            own.set(Fact.OTHER_LEADER, true);
+        } else {
+            setsAside(Fact.OTHER_LEADER, what + ". ");
+        }
     }
 
-    private boolean setsAside(Occasion occasion) {
-        Step step = Planner.next(own.view(occasion, List.of(), Set.of()));
+    private boolean setsAside(Fact event, String details) {
+        Step step = Planner.next(own.view(member.membership().members(), List.of(), Set.of(event), null));
         if (step instanceof Step.SetAside) {
-            var unused = actions.take(step);
+            var unused = actions.take(new Step.SetAside(details + step.problem()));
         }
         return step instanceof Step.SetAside;
     }

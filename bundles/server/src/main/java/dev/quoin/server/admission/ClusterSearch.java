@@ -38,7 +38,7 @@ public final class ClusterSearch {
 
     private volatile PeerState state;
     private volatile String waitingFor = "asking the listed members";
-    private CompletableFuture<String> admission = CompletableFuture.completedFuture("");
+    private CompletableFuture<Void> admission = CompletableFuture.allOf();
 
     ClusterSearch(MemberOptions options, MemberDependencies dependencies) throws IOException, BootException {
         this.options = options;
@@ -88,10 +88,9 @@ public final class ClusterSearch {
     public Optional<ListedPlace> decide(List<PeerSurvey.Answer> answers) throws IOException, BootException {
         boolean hasSetAside =
                 dependencies.disk().exists(options.directory().root().resolve(DataLayout.SET_ASIDE));
-        View.Memory memory =
-                new View.Memory(hasSetAside ? Set.of(Fact.HAS_SET_ASIDE) : Set.of(), List.of(), List.of(), 0, "");
-        View view = new View(View.Occasion.NO_DATA, View.Mode.LIST, state, answers, View.Links.NONE, memory, null);
-        if (view.states().stream().anyMatch(PeerState::hasData)) {
+        Set<Fact> facts = hasSetAside ? Set.of(Fact.HAS_SET_ASIDE) : Set.of();
+        View view = new View(View.Mode.LIST, state, facts, answers, id -> View.Link.NONE, List.of(), null);
+        if (!view.states(PeerState::hasData).isEmpty()) {
             state = state(state.id(), 0);
         }
         Step step = Planner.next(view);
@@ -113,8 +112,10 @@ public final class ClusterSearch {
             if (!admission.isDone()) {
                 return Optional.empty();
             }
-            problem = admission.join().isEmpty() ? problem : admission.join();
-            admission = survey.post(ask.url(), PeerSurvey.JOIN_PATH, state).thenApply(PeerSurvey.Outcome::text);
+            problem = admission
+                    .handle((done, refusal) -> refusal == null ? ask.problem() : PeerSurvey.text(refusal))
+                    .join();
+            admission = survey.post(List.of(ask.url()), PeerSurvey.JOIN_PATH, state);
         }
         waitingFor = problem;
         log.waitingFor(problem);

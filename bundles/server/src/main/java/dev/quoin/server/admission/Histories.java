@@ -1,9 +1,10 @@
 package dev.quoin.server.admission;
 
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WriteCounters;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Says how the data of two members is related.
@@ -14,7 +15,7 @@ import java.util.Optional;
 final class Histories {
 
     enum Relation {
-        /** The other process is this one, or has no data. */
+        /** The other process has no data. */
         NONE,
         /** They are two members of one cluster, of which one may have been removed. */
         SAME,
@@ -25,22 +26,25 @@ final class Histories {
         /** This history has all writes of the other one, and prevails. */
         SUPERSEDES,
         /** Each may have writes that the other lacks, so a person must choose. */
-        DIFFERENT;
-
-        boolean isApart() {
-            return this != NONE && this != SAME;
-        }
+        DIFFERENT
     }
 
     private Histories() {}
 
-    /** The {@link PeerState#removal} of each state must be that of the other member. */
-    static Relation relate(PeerState own, PeerState other) {
-        if (!other.hasData() || own.isSameProcessAs(other)) {
+    /** Relates this member to another process that it has asked. {@code removal} says whether this member has removed that one. */
+    static Relation relate(PeerState own, Removal removal, PeerState other) {
+        boolean knowsOther = removal != Removal.NONE || own.member(other.id()) != null;
+        boolean isKnown = other.removal() != Removal.NONE || other.member(own.id()) != null;
+        // A leader knows every ID that its history has had. Of two others, the one that is further ahead knows the
+        // other.
+        boolean areStrangers = (!knowsOther && own.isCaughtUp() && (own.leads() || (!isKnown && other.isCaughtUp())))
+                || (!isKnown && other.isCaughtUp() && other.leads());
+        boolean hasOutlivedRemoval = hasOutlived(other, own, removal) || hasOutlived(own, other, other.removal());
+        if (!other.hasData()) {
             return Relation.NONE;
         } else if (isCopy(own, other)) {
             return Relation.COPY;
-        } else if (!haveParted(own, other) && !denies(own, other) && !denies(other, own)) {
+        } else if (!haveParted(own, other) && !areStrangers && !hasOutlivedRemoval) {
             return Relation.SAME;
         } else if (prevails(other, own)) {
             return Relation.SUPERSEDED;
@@ -50,56 +54,42 @@ final class Histories {
 
     /** Restores repeat their IDs, so equal IDs alone do not make a copy. */
     private static boolean isCopy(PeerState own, PeerState other) {
-        boolean shareAnotherMember = own.members().stream()
-                .anyMatch(
-                        each -> each.id() != own.id() && other.member(each.id()).isPresent());
         return other.runs(own.clusterId(), own.id())
-                && own.forkFrom(other).isEmpty()
-                && other.forkFrom(own).isEmpty()
-                && (shareAnotherMember || own.name().equals(other.name()));
+                && own.forkFrom(other) == null
+                && other.forkFrom(own) == null
+                && (own.name().equals(other.name()) || sharedMembers(own, other).anyMatch(id -> id != own.id()));
     }
 
     /** Returns whether the IDs and records of two processes with data show two histories. A third member can tell this too. */
     static boolean haveParted(PeerState one, PeerState other) {
-        boolean shareNoMember =
-                one.members().stream().noneMatch(each -> other.member(each.id()).isPresent());
-        return !one.isSameProcessAs(other)
-                && (one.clusterId() != other.clusterId()
-                        || one.id() == other.id()
-                        || one.hasLeftBehind(other)
-                        || other.hasLeftBehind(one)
-                        || (one.forkFrom(other).isPresent()
-                                && other.forkFrom(one).isPresent())
-                        || (one.admits() && other.admits() && shareNoMember));
+        return one.clusterId() != other.clusterId()
+                || one.id() == other.id()
+                || one.hasLeftBehind(other)
+                || other.hasLeftBehind(one)
+                || (one.forkFrom(other) != null && other.forkFrom(one) != null)
+                || (one.admits()
+                        && other.admits()
+                        && sharedMembers(one, other).findAny().isEmpty());
     }
 
-    /** Finds histories that have no record of their fork: {@code judge} knows something that cannot be true of {@code other}. */
-    private static boolean denies(PeerState judge, PeerState other) {
-        if (!judge.isCaughtUp()) {
-            return false;
-        } else if (judge.removal() != Removal.NONE) {
-            // A quorum that removes a member has all that this member has applied, and that member does not go on
-            // leading.
-            boolean isNewer = judge.details().isReported() && judge.revision() < other.revision();
-            return other.member(other.id()).isPresent() && (isNewer || other.leads());
-        }
-        // A leader knows every ID that its history has had. Of two others, the one that is further ahead knows the
-        // other.
-        return !knows(judge, other) && (judge.leads() || (other.isCaughtUp() && !knows(other, judge)));
+    private static Stream<Long> sharedMembers(PeerState one, PeerState other) {
+        return one.members().stream().map(ClusterMember::id).filter(id -> other.member(id) != null);
     }
 
-    private static boolean knows(PeerState one, PeerState other) {
-        return one.removal() != Removal.NONE || one.member(other.id()).isPresent();
+    /** A quorum that removes a member has all that this member has applied, and that member does not go on leading. */
+    private static boolean hasOutlived(PeerState member, PeerState remover, Removal removal) {
+        boolean goesOn = member.leads() || (remover.details().isReported() && remover.revision() < member.revision());
+        return removal != Removal.NONE && remover.isCaughtUp() && member.member(member.id()) != null && goesOn;
     }
 
     private static boolean prevails(PeerState winner, PeerState loser) {
         // One overlooked entry in a copied list must not empty another environment.
-        String url = loser.listed().get(loser.name());
+        String url = loser.listedUrl();
         if (url == null || !url.equals(winner.listed().get(loser.name()))) {
             return false;
         }
-        Fork won = winner.forkFrom(loser).orElse(null);
-        Fork lost = loser.forkFrom(winner).orElse(null);
+        Fork won = winner.forkFrom(loser);
+        Fork lost = loser.forkFrom(winner);
         WriteCounters writes = loser.details().writes();
         if (lost == null) {
             return won != null && forcePrevails(winner, won, loser);
@@ -139,11 +129,10 @@ final class Histories {
      * without writes stops admitting before it gives way itself, so those that it left behind follow it only while it admits.
      */
     static boolean mayGiveWay(PeerState loser, PeerState winner) {
-        Optional<Fork> won = winner.forkFrom(loser);
-        boolean isCertain = loser.forkFrom(winner).isPresent()
-                ? loser.details().appliedAll()
-                : winner.admits()
-                        || won.filter(force -> tookWrites(winner, force)).isPresent();
+        Fork won = winner.forkFrom(loser);
+        boolean goesOn = winner.admits() || (won != null && tookWrites(winner, won));
+        boolean isCertain =
+                loser.forkFrom(winner) == null ? goesOn : loser.details().appliedAll();
         return winner.leader() != 0 && winner.isCaughtUp() && isCertain;
     }
 }

@@ -6,9 +6,10 @@ import java.text.MessageFormat;
 enum Obstacle {
     NAME_IN_USE("{0} has this member's name, and is running"),
     LISTED_MEMBER_SILENT("a cluster is bootstrapped only when all listed members report that they have no data; {0}"),
-    DATA_SET_ASIDE(
-            "no listed member has data, but {0} has. To go on with it, stop this member, delete the directory"
-                    + " member beside it, rename it to member, and delete snap/departure in it. To begin an empty cluster, move it away"),
+    DATA_SET_ASIDE("no listed member has data, but {0} has. To go on with that data, stop this member, put that"
+            + " directory in the place of the directory member, and delete snap/departure in it. To begin an empty"
+            + " cluster, move it away"),
+    NO_CONSENT("a new cluster lacks the consent of {0}; check that all have the same --members, and reach each other"),
     TWO_HISTORIES("the listed members belong to different clusters: {0}. Their pages /readyz say how to choose one"),
     NO_QUORUM_LISTED("this member's --members does not name a quorum of the cluster of {0}, so that may be another"
             + " environment's; its voters are {1}"),
@@ -23,7 +24,8 @@ enum Obstacle {
     URL_IN_USE("{0} still has this member's peer URL; start it elsewhere, or remove it"),
     VOTERS_ABSENT(
             "it is a learner, and cannot be promoted while {0} does not connect to it. Start that member, and check"
-                    + " that it can reach this one; if it is gone for good, remove it, or take it out of --members"),
+                    + " that it can reach this member's --initial-advertise-peer-urls; if it is gone for good, remove it, or take"
+                    + " it out of --members"),
     UNREACHABLE("{0} cannot reach this member at {1}"),
     UNKNOWN_ID("its ID is no member's"),
     NO_MAJORITY("a majority of the voters must run with a --members that lists this member's name and URL"),
@@ -33,8 +35,7 @@ enum Obstacle {
     JOINING_FIRST("{0} is joining first"),
     NO_LEARNERS("a cluster of version 3.3 has no learners; raise --compatibility-level"),
     TOO_MANY_LEARNERS("too many learner members in cluster; {0} must first be promoted or removed. With --members, more"
-            + " can join while all members run Quoin 1.5.0 or later"),
-    UNKNOWN_REMOVAL("it is asking the other members why it was removed");
+            + " can join while all members run Quoin 1.5.0 or later");
 
     private final String pattern;
 

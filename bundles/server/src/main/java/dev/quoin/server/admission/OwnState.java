@@ -6,8 +6,8 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.gocompat.admission.Silences;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
+import dev.quoin.server.admission.View.Link;
 import dev.quoin.server.admission.View.Mode;
-import dev.quoin.server.admission.View.Occasion;
 import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MembershipFiles;
@@ -18,13 +18,13 @@ import dev.quoin.server.membership.WriteCounters;
 import dev.quoin.server.service.MemberContext;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +39,11 @@ final class OwnState {
     private final PeerSurvey survey;
     private final long process;
     private final Silences silences;
-    private final Map<Long, Duration> silent = new ConcurrentHashMap<>();
+    private volatile Map<Long, Duration> silent = Map.of();
     private final Set<Fact> facts = ConcurrentHashMap.newKeySet();
     private volatile List<PeerState> apartFrom = List.of();
-    private volatile List<ClusterMember> joining;
-    private volatile long refusedBy;
-    private volatile String otherLeader = "";
+    private volatile List<Answer> answers = List.of();
+    private final List<ClusterMember> joining;
 
     /** Listing a large v2 directory is expensive, so that is done only until it has succeeded. */
     private volatile boolean hadV2Data;
@@ -63,6 +62,7 @@ final class OwnState {
         }
         forks = files.forks();
         set(Fact.LEAVING, files.departure() != MembershipFiles.Departure.NONE);
+        set(Fact.JOINING, !joining.isEmpty());
     }
 
     /** Members that were restored as one cluster have one history. Copies that were each restored as a cluster of one do not. */
@@ -92,25 +92,21 @@ final class OwnState {
         return holds ? facts.add(fact) : facts.remove(fact);
     }
 
-    /** Returns whether the member was still joining. */
-    boolean endJoining() {
-        boolean wasJoining = !joining.isEmpty();
-        joining = List.of();
-        return wasJoining;
+    /** Keeps the answers for the next views. They end the silence of each member that is heard, and prolong that of the others. */
+    void answered(List<Answer> latest) {
+        answers = latest;
+        set(Fact.ASKED_SINCE_CAUGHT_UP, has(Fact.CAUGHT_UP));
+        View view = view(Set.of());
+        view.members(view::hears).forEach(heard -> silences.answered(heard.id()));
+        silent = view.members(other -> !view.hears(other)).stream()
+                .collect(Collectors.toMap(
+                        ClusterMember::id,
+                        other -> silences.silent(other.id(), member.clock().nanos())));
     }
 
-    void refusedBy(long sender) {
-        refusedBy = sender;
-    }
-
-    void heardOtherLeader(String what) {
-        otherLeader = what;
-    }
-
-    /** Keeps what a round has found, and forgets the events that it has judged. */
     void endRound(List<PeerState> stillApartFrom) {
         apartFrom = stillApartFrom;
-        otherLeader = "";
+        set(Fact.OTHER_LEADER, false);
     }
 
     /** Returns the state that this member reports to the member {@code asker}. */
@@ -143,7 +139,7 @@ final class OwnState {
                         forks,
                         listed,
                         options.directory().forceRequest().toAbsolutePath().toString(),
-                        has(Fact.SERVED),
+                        has(Fact.HAS_SERVED),
                         true));
     }
 
@@ -153,59 +149,53 @@ final class OwnState {
         return new WriteCounters(member.keyValues().revision(), auth.state().revision(), hadV2Data ? tree.index() : 0);
     }
 
-    /** Asks the listed members, the recorded ones, and the processes at more URLs. */
-    CompletableFuture<List<Answer>> askAll(List<String> more) {
-        Stream<String> recorded = member.membership().members().stream().flatMap(each -> each.peerUrls().stream());
-        return survey.ask(
-                Stream.of(listed.values().stream(), recorded, more.stream())
-                        .flatMap(urls -> urls)
-                        .toList(),
-                member.id());
+    /** Returns the URLs of the listed members and of the recorded ones. */
+    List<String> allUrls() {
+        return Stream.concat(
+                        listed.values().stream(),
+                        Addresses.urlsOf(member.membership().members()).stream())
+                .toList();
     }
 
-    View view(Occasion occasion, List<Answer> answers, Set<Fact> more) {
-        return view(occasion, member.membership().members(), answers, more, null);
+    CompletableFuture<List<Answer>> ask(List<String> urls) {
+        return survey.ask(urls, member.id());
     }
 
-    /** Returns the view of a member whose cluster has these members. {@code more} are the facts that hold for this view only. */
-    View view(
-            Occasion occasion,
-            List<ClusterMember> members,
-            List<Answer> answers,
-            Set<Fact> more,
-            @Nullable PeerState newcomer) {
+    /** Returns the view of the last answers. A member that is joining goes by the members that it found, until its log has it. */
+    View view(Set<Fact> more) {
+        Membership membership = member.membership();
+        boolean isNew = has(Fact.JOINING) && membership.member(member.id()) == null;
+        return view(isNew ? joining : membership.members(), answers, more, null);
+    }
+
+    /** {@code more} are the facts that hold for this view only. */
+    View view(List<ClusterMember> members, List<Answer> heard, Set<Fact> more, @Nullable PeerState newcomer) {
         Set<Fact> all = new HashSet<>(facts);
         all.addAll(more);
+        if (member.applied().get() == 0) {
+            all.add(Fact.NOTHING_APPLIED);
+        }
         if (member.dependencies().discovery().replaces()) {
-            all.add(Fact.REPLACES);
+            all.add(Fact.HAS_JOIN_REPLACE);
         }
-        View.Links links = new View.Links(
-                ids(id -> id == member.id() || member.transport().activeSince(id) != 0),
-                ids(id -> id != member.id() && member.transport().isReachedBy(id)),
-                Map.copyOf(silent),
-                member.membership()::removal);
-        View.Memory memory = new View.Memory(all, apartFrom, joining, refusedBy, otherLeader);
-        return new View(occasion, mode(), get(member.id(), members), answers, links, memory, newcomer);
+        Map<Long, Link> links = new HashMap<>();
+        members.forEach(each -> links.put(each.id(), link(each.id())));
+        return new View(
+                mode(),
+                get(member.id(), members),
+                all,
+                heard,
+                id -> links.computeIfAbsent(id, this::link),
+                apartFrom,
+                newcomer);
     }
 
-    private Set<Long> ids(LongPredicate wanted) {
-        return Stream.concat(member.membership().members().stream(), joining.stream())
-                .map(ClusterMember::id)
-                .filter(wanted::test)
-                .collect(Collectors.toSet());
-    }
-
-    /** Ends the silence of each member that a view hears, and counts that of the others. */
-    void measureSilences(View view) {
-        silent.keySet().removeIf(id -> view.own().member(id).isEmpty());
-        for (ClusterMember other : view.own().members()) {
-            if (view.hears(other)) {
-                silences.answered(other.id());
-                silent.remove(other.id());
-            } else {
-                silent.put(
-                        other.id(), silences.silent(other.id(), member.clock().nanos()));
-            }
-        }
+    private Link link(long id) {
+        boolean isOwn = id == member.id();
+        return new Link(
+                isOwn || member.transport().activeSince(id) != 0,
+                !isOwn && member.transport().isReachedBy(id),
+                silent.getOrDefault(id, Duration.ZERO),
+                member.membership().removal(id));
     }
 }

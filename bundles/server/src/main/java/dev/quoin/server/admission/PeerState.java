@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a process reports about itself at {@link #PATH} on its peer port, also before it has data.
@@ -93,10 +94,6 @@ public record PeerState(
             return logIndex >= 0;
         }
 
-        boolean logIsAfter(Details other) {
-            return logIsAfter(other.logTerm, other.logIndex);
-        }
-
         boolean logIsAfter(long term, long index) {
             return logTerm == term ? logIndex > index : logTerm > term;
         }
@@ -111,7 +108,7 @@ public record PeerState(
     }
 
     /** Returns empty for anything but the JSON of {@link #json}. Unknown fields are ignored. */
-    public static Optional<PeerState> parse(byte[] body) {
+    static Optional<PeerState> parse(byte[] body) {
         try {
             return Optional.ofNullable(GSON.fromJson(new String(body, UTF_8), PeerState.class));
         } catch (RuntimeException e) {
@@ -122,11 +119,6 @@ public record PeerState(
 
     public String json() {
         return GSON.toJson(this);
-    }
-
-    PeerState withRemoval(Removal other) {
-        return new PeerState(
-                self, token, phase, process, clusterId, clusterVersion, leader, members, founders, other, details);
     }
 
     long id() {
@@ -145,8 +137,14 @@ public record PeerState(
         return details.listed();
     }
 
-    Optional<ClusterMember> member(long id) {
-        return members.stream().filter(member -> member.id() == id).findFirst();
+    @Nullable
+    String listedUrl() {
+        return listed().get(name());
+    }
+
+    @Nullable
+    ClusterMember member(long id) {
+        return members.stream().filter(member -> member.id() == id).findFirst().orElse(null);
     }
 
     List<ClusterMember> voters() {
@@ -180,19 +178,29 @@ public record PeerState(
 
     /** Returns whether the member that has asked for this state was removed here, or has published its client URLs. */
     boolean hasSeenRunning(long asker) {
-        return removal != Removal.NONE
-                || member(asker).filter(entry -> !entry.clientUrls().isEmpty()).isPresent();
+        ClusterMember entry = member(asker);
+        return removal != Removal.NONE || (entry != null && !entry.clientUrls().isEmpty());
     }
 
-    boolean isSameProcessAs(PeerState other) {
-        return other.id() == id() && other.process == process && other.name().equals(name());
+    boolean isSameProcessAs(@Nullable PeerState other) {
+        return other != null
+                && other.id() == id()
+                && other.process == process
+                && other.name().equals(name());
+    }
+
+    boolean logIsAfter(PeerState other) {
+        return details.logIsAfter(other.details.logTerm(), other.details.logIndex());
     }
 
     /** Returns the first force or restore of this history that the other one has not been through. */
-    Optional<Fork> forkFrom(PeerState other) {
+    @Nullable
+    Fork forkFrom(PeerState other) {
+        List<Long> theirs = other.details.forks().stream().map(Fork::id).toList();
         return details.forks().stream()
-                .filter(fork -> other.details.forks().stream().noneMatch(theirs -> theirs.id() == fork.id()))
-                .findFirst();
+                .filter(fork -> !theirs.contains(fork.id()))
+                .findFirst()
+                .orElse(null);
     }
 
     boolean hasLeftBehind(PeerState other) {

@@ -6,7 +6,6 @@ import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Mode;
-import dev.quoin.server.admission.View.Occasion;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.WaitLog;
 import dev.quoin.server.service.MemberContext;
@@ -33,58 +32,30 @@ final class Rounds {
     private final RequestPipeline pipeline;
     private final OwnState own;
     private final Actions actions;
-    private final AutomaticMembership.Listener listener;
     private final WaitLog log;
 
     private volatile Status status =
-            new Status(Serving.UNDECIDED, Obstacle.NOT_CAUGHT_UP.with().problem(), "");
-    private volatile boolean decided;
+            new Status(false, false, false, Obstacle.NOT_CAUGHT_UP.with().problem(), "");
     private CompletableFuture<?> round = completedFuture(null);
     private long roundNanos;
-    private List<Answer> answers = List.of();
-    private Class<?> lastKind = Step.class;
-    private String contradiction = "";
+    private Class<?> lastStep = Step.class;
+    private volatile String lastFailure = "";
+    private boolean settled;
+    private Step imposed = Step.SERVE;
 
-    /** Why the last step has failed, or the empty string. */
-    private volatile String failure = "";
+    /** {@code decided} says that the member has caught up and has been judged since, and {@code problem} why it is not ready. */
+    record Status(boolean decided, boolean serves, boolean apart, String problem, String warning) {}
 
-    /** The {@link #connections} with which all members were found to agree; none if they were not. */
-    private List<Long> settled = List.of();
-
-    enum Serving {
-        UNDECIDED,
-        SERVES,
-        APART
-    }
-
-    /** {@code problem} says why the member is not ready. */
-    record Status(Serving serving, String problem, String warning) {}
-
-    Rounds(
-            MemberContext member,
-            RequestPipeline pipeline,
-            OwnState own,
-            Actions actions,
-            AutomaticMembership.Listener listener) {
+    Rounds(MemberContext member, RequestPipeline pipeline, OwnState own, Actions actions) {
         this.member = member;
         this.pipeline = pipeline;
         this.own = own;
         this.actions = actions;
-        this.listener = listener;
         log = new WaitLog(member.clock(), problem -> LOG.warn("this member is not ready: {}", problem));
     }
 
     Status status() {
         return status;
-    }
-
-    /** Returns whether the member has caught up, and knows whether it may serve. */
-    boolean hasDecided() {
-        return decided;
-    }
-
-    synchronized void answeredAtStart(List<Answer> first) {
-        answers = first;
     }
 
     void tick() {
@@ -94,10 +65,8 @@ final class Rounds {
 
     synchronized void caughtUp() {
         own.set(Fact.CAUGHT_UP, true);
-        if (!contradiction.isEmpty()) {
-            enforce(status);
-        } else if (own.mode() == Mode.FLAGS) {
-            enforce(new Status(Serving.SERVES, "", ""));
+        if (own.mode() == Mode.FLAGS) {
+            enforce(Step.SERVE, "");
         } else {
             // Leases must not expire on a member that may be apart.
             pipeline.guard().suspend(true);
@@ -105,148 +74,109 @@ final class Rounds {
         }
     }
 
+    synchronized void standApart(String reason) {
+        imposed = new Step.StandApart(reason, null);
+        enforce(imposed, "");
+    }
+
     private synchronized void check() {
-        View view = own.view(Occasion.ROUND, answers, Set.of());
+        View view = own.view(Set.of());
         Step step = Planner.next(view);
-        show(view, step);
+        enforce(step, Advice.warning(view));
         log.waitingFor(status.problem());
         long now = member.clock().nanos();
         boolean isDue = TimeUnit.NANOSECONDS.toMillis(now - roundNanos) > ROUND_MILLIS - TICK_MILLIS;
-        boolean isNew = step.getClass() != lastKind || (own.has(Fact.CAUGHT_UP) && !own.has(Fact.ASKED));
+        boolean isNew = step.getClass() != lastStep || own.has(Fact.CAUGHT_UP) != own.has(Fact.ASKED_SINCE_CAUGHT_UP);
         if (round.isDone() && (isDue || isNew)) {
             roundNanos = now;
-            round = run(view, step).whenComplete((done, bug) -> {
-                if (bug != null) {
-                    LOG.error("cannot check this member's membership", bug);
-                }
-            });
+            settled &= step == Step.SERVE && view.own().admits() && isWhole(view);
+            round = run(view)
+                    .whenComplete((done, failure) -> lastFailure = failure == null ? "" : PeerSurvey.text(failure));
         }
     }
 
-    private CompletableFuture<?> run(View before, Step expected) {
-        boolean isForced = own.mode() == Mode.LIST && actions.findsForceRequest();
-        boolean needsQuorum = isForced || (before.own().leader() != 0 && Planner.isReportedRemoved(before));
-        List<Long> connections = connections();
-        if (!needsQuorum && expected.equals(Step.SERVE) && before.own().leader() != 0 && connections.equals(settled)) {
-            own.measureSilences(before);
-            own.endRound(List.of());
-            answers = List.of();
-            return completedFuture(null);
+    private CompletableFuture<Void> run(View before) {
+        Set<Fact> facts = EnumSet.noneOf(Fact.class);
+        if (own.mode() == Mode.LIST && actions.findsForceRequest()) {
+            facts.add(Fact.FORCE_REQUESTED);
         }
-        Set<Fact> facts = isForced ? EnumSet.of(Fact.FORCE_REQUESTED) : EnumSet.noneOf(Fact.class);
-        return (needsQuorum ? actions.confirmQuorum() : completedFuture(""))
-                .thenCompose(refusal -> {
-                    if (!refusal.isEmpty()) {
-                        facts.add(Fact.NO_QUORUM);
-                    }
-                    return ask(before);
-                })
-                .thenCompose(fresh -> conclude(before, fresh, facts, connections))
-                .thenAccept(refusal -> failure = refusal);
+        boolean isInDoubt = !facts.isEmpty() || (before.own().leader() != 0 && Planner.isReportedRemoved(before));
+        CompletableFuture<Void> read = isInDoubt ? actions.confirmQuorum() : completedFuture(null);
+        return read.handle((done, failure) -> failure != null && facts.add(Fact.NO_QUORUM))
+                .thenCompose(failed -> own.ask(settled && !isInDoubt ? List.of() : urlsToAsk(before)))
+                .thenCompose(answers -> conclude(before, answers, facts));
     }
 
     /** With {@code --join}, the only question is who answers at a former URL of the member. */
-    private CompletableFuture<List<Answer>> ask(View before) {
+    private List<String> urlsToAsk(View view) {
+        ClusterMember self = view.own().self();
         if (own.mode() == Mode.LIST) {
-            return own.askAll(List.of());
+            return own.allUrls();
         }
-        List<String> former = Addresses.ownEntry(before)
-                .filter(entry -> !entry.isAt(before.own().self().peerUrls())
-                        && before.links().reachedBy().isEmpty())
-                .map(ClusterMember::peerUrls)
-                .orElse(List.of());
-        return own.survey().ask(former, member.id());
+        boolean isReached = Addresses.isReached(view);
+        return Addresses.urlsOf(
+                view.members(each -> each.id() == self.id() && !isReached && !each.isAt(self.peerUrls())));
     }
 
-    private synchronized CompletableFuture<String> conclude(
-            View before, List<Answer> fresh, Set<Fact> facts, List<Long> connections) {
-        answers = fresh;
-        own.set(Fact.ASKED, own.has(Fact.CAUGHT_UP));
-        // A write may be on its way otherwise, and this must be known before the member's counters are read.
-        if (status.serving() != Serving.SERVES
-                && !own.has(Fact.ADMITS)
-                && (member.loop().leader() == 0 || pipeline.proposals().isIdle())) {
+    private synchronized CompletableFuture<Void> conclude(View before, List<Answer> answers, Set<Fact> facts) {
+        own.answered(answers);
+        // This must hold before the member's counters are read, since a write may be on its way otherwise.
+        boolean isIdle = member.loop().leader() == 0 || pipeline.proposals().isIdle();
+        if (isIdle && !status.serves() && !own.has(Fact.ADMITS)) {
             facts.add(Fact.QUIET);
         }
-        own.measureSilences(own.view(Occasion.ROUND, fresh, facts));
-        View view = own.view(Occasion.ROUND, fresh, facts);
+        View view = own.view(facts);
         Step step = Planner.next(view);
-        show(view, step);
-        lastKind = step.getClass();
-        settled = isSettled(view) ? connections : List.of();
-        own.endRound(status.serving() == Serving.APART ? view.otherHistories() : List.of());
-        if (before.links().connected().size() > 1 && !(step instanceof Step.Refuse || step instanceof Step.SetAside)) {
+        enforce(step, Advice.warning(view));
+        lastStep = step.getClass();
+        List<PeerState> peers = view.states(Relation.SAME);
+        settled |= isWhole(view)
+                && peers.size() == view.own().members().size() - 1
+                && peers.stream()
+                        .allMatch(peer -> peer.listed().equals(view.own().listed()));
+        own.endRound(status.apart() ? view.otherHistories() : List.of());
+        boolean wasConnected =
+                before.members(each -> before.link(each).connected()).size() > 1;
+        if (wasConnected && !(step instanceof Step.Refuse || step instanceof Step.SetAside)) {
             own.set(Fact.JUST_RESTORED, false);
         }
         actions.keepUp(view);
         return actions.take(step);
     }
 
-    /** A member's list changes only with a restart, which shows in the time since it has been connected. */
-    private List<Long> connections() {
-        return member.membership().members().stream()
-                .map(other -> other.id() == member.id() ? 1 : member.transport().activeSince(other.id()))
-                .toList();
-    }
-
-    private static boolean isSettled(View view) {
+    /** Returns whether the members are the list, and all are connected voters. */
+    private static boolean isWhole(View view) {
         PeerState own = view.own();
-        long agreeing = view.states(Relation.SAME).stream()
-                .filter(other ->
-                        other.listed().equals(own.listed()) && other.admits() && view.isConnected(other.self()))
-                .count();
-        int size = own.listed().size();
-        return agreeing == size - 1
-                && own.members().size() == size
-                && own.voters().size() == size
-                && own.admits();
+        int good = view.voters(
+                        voter -> view.link(voter).connected() && own.listed().containsKey(voter.name()))
+                .size();
+        return good == own.members().size() && good == own.listed().size();
     }
 
-    private void show(View view, Step step) {
-        if (!contradiction.isEmpty()
-                || step instanceof Step.Stop
-                || step instanceof Step.Force
-                || step instanceof Step.DropForce) {
+    /** Lets the member serve and admit as far as a step allows. */
+    private void enforce(Step planned, String warning) {
+        Step step = imposed == Step.SERVE ? planned : imposed;
+        if (step instanceof Step.Stop || step instanceof Step.Force || step instanceof Step.DropForce) {
             return;
         }
-        Serving serving = view.own().isCaughtUp() ? Serving.SERVES : Serving.UNDECIDED;
-        if (step instanceof Step.StandApart || step instanceof Step.SetAside || step instanceof Step.Refuse) {
-            serving = Serving.APART;
-        } else if (step instanceof Step.Wait wait && wait.obstacle() == Obstacle.NOT_ASKED) {
-            serving = Serving.UNDECIDED;
+        boolean caughtUp = own.has(Fact.CAUGHT_UP);
+        boolean apart = step instanceof Step.StandApart || step instanceof Step.SetAside || step instanceof Step.Refuse;
+        boolean asks = step instanceof Step.Wait wait && wait.obstacle() == Obstacle.NOT_ASKED;
+        boolean serves = caughtUp && !apart && !asks;
+        boolean grows = caughtUp && step instanceof Step.StandApart standing && standing.meanwhile() != null;
+        boolean hasFailed = step.getClass() == lastStep && !step.problem().isEmpty() && !lastFailure.isEmpty();
+        String problem = hasFailed ? step.problem() + ": " + lastFailure : step.problem();
+        Status before = status;
+        status = new Status(before.decided() || (caughtUp && !asks), serves, apart, problem, serves ? warning : "");
+        pipeline.guard().suspend(apart || asks);
+        own.set(Fact.ADMITS, own.mode() == Mode.LIST && (serves || grows));
+        own.set(Fact.HAS_SERVED, own.has(Fact.HAS_SERVED) || serves);
+        own.set(Fact.WAS_READY, own.has(Fact.WAS_READY) || problem.isEmpty());
+        if (apart && !before.apart()) {
+            LOG.warn("this member serves no client: {}", problem);
         }
-        boolean grows =
-                step instanceof Step.StandApart apart && apart.meanwhile().isPresent();
-        own.set(
-                Fact.ADMITS,
-                own.mode() == Mode.LIST && view.own().isCaughtUp() && (serving == Serving.SERVES || grows));
-        boolean hasFailed = !failure.isEmpty() && !step.problem().isEmpty() && step.getClass() == lastKind;
-        enforce(new Status(
-                serving,
-                hasFailed ? step.problem() + ": " + failure : step.problem(),
-                serving == Serving.SERVES ? Advice.warning(view) : ""));
-    }
-
-    synchronized void standApart(String reason) {
-        contradiction = reason;
-        own.set(Fact.ADMITS, false);
-        enforce(new Status(Serving.APART, reason, ""));
-    }
-
-    private void enforce(Status next) {
-        Serving before = status.serving();
-        boolean serves = next.serving() == Serving.SERVES;
-        status = next;
-        decided |= own.has(Fact.CAUGHT_UP) && next.serving() != Serving.UNDECIDED;
-        pipeline.guard().suspend(next.serving() == Serving.APART || (own.has(Fact.CAUGHT_UP) && !serves));
-        if (serves) {
-            own.set(Fact.SERVED, true);
-            own.set(Fact.WAS_READY, own.has(Fact.WAS_READY) || next.problem().isEmpty());
-        } else if (next.serving() == Serving.APART && before != Serving.APART) {
-            LOG.warn("this member serves no client: {}", next.problem());
-        }
-        if (serves != (before == Serving.SERVES)) {
-            listener.serves(serves);
+        if (serves != before.serves()) {
+            actions.listener().serves(serves);
         }
     }
 }

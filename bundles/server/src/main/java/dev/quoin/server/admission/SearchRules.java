@@ -2,6 +2,7 @@ package dev.quoin.server.admission;
 
 import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.admission.PeerSurvey.Answer;
+import dev.quoin.server.admission.PeerSurvey.Kind;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.bootstrap.RemoteCluster;
@@ -11,6 +12,7 @@ import dev.quoin.server.membership.Version;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,13 +29,11 @@ final class SearchRules {
 
     static Step next(View view) {
         PeerState own = view.own();
-        Optional<PeerState> namesake =
-                view.stateAt(own.listed().get(own.name())).filter(other -> other.id() != own.id());
-        if (namesake.isPresent()) {
-            return Obstacle.NAME_IN_USE.with(namesake.get().self().describe());
+        List<PeerState> namesakes = view.states(other -> other.name().equals(own.name()));
+        List<PeerState> running = view.states(PeerState::hasData);
+        if (!namesakes.isEmpty()) {
+            return Obstacle.NAME_IN_USE.with(namesakes.get(0).self().describe());
         }
-        List<PeerState> running =
-                view.states().stream().filter(PeerState::hasData).toList();
         return running.isEmpty() ? bootstrap(view) : join(view, running);
     }
 
@@ -42,16 +42,17 @@ final class SearchRules {
         PeerState own = view.own();
         List<ClusterMember> founders = new ArrayList<>();
         List<String> silent = new ArrayList<>();
-        own.listed().forEach((name, url) -> {
-            Answer answer = view.answersAt(List.of(url)).findFirst().orElseThrow();
+        Iterator<String> names = own.listed().keySet().iterator();
+        for (Answer answer : view.answers()) {
+            String name = names.next();
             // A member need not be able to reach its own URL.
-            boolean isOwn = name.equals(own.name()) && answer.kind() == Answer.Kind.SILENT;
-            answer.state()
-                    .or(() -> isOwn ? Optional.of(own) : Optional.empty())
-                    .ifPresentOrElse(
-                            state -> founders.add(new ClusterMember(state.id(), List.of(url), false, name, List.of())),
-                            () -> silent.add(name + " at " + url + ": " + answer.failure()));
-        });
+            PeerState state = name.equals(own.name()) && answer.kind() == Kind.SILENT ? own : answer.state();
+            if (state == null) {
+                silent.add(name + " at " + answer.url() + ": " + answer.failure());
+            } else {
+                founders.add(new ClusterMember(state.id(), List.of(answer.url()), false, name, List.of()));
+            }
+        }
         if (!silent.isEmpty()) {
             return Obstacle.LISTED_MEMBER_SILENT.with(String.join("; ", silent));
         } else if (view.has(Fact.HAS_SET_ASIDE)) {
@@ -59,16 +60,13 @@ final class SearchRules {
         }
         founders.sort(Comparator.comparing(ClusterMember::id, Long::compareUnsigned));
         long clusterId = MemberIds.listedCluster(founders);
-        List<PeerState> dissenting = view.states().stream()
-                .filter(other -> other.id() != own.id() && other.clusterId() != clusterId)
-                .toList();
+        List<PeerState> dissenting = view.states(other -> other.clusterId() != clusterId);
+        RemoteCluster cluster = new RemoteCluster(clusterId, founders, Optional.empty());
         return dissenting.isEmpty()
-                ? new Step.Begin(new ListedPlace(
-                        own.id(), new RemoteCluster(clusterId, founders, Optional.empty()), true, List.of()))
+                ? new Step.Begin(new ListedPlace(own.id(), cluster, true, List.of()))
                 : new Step.Propose(
                         clusterId,
-                        "a new cluster lacks the consent of " + Advice.names(dissenting)
-                                + "; check that all members have the same --members, and can reach each other");
+                        Obstacle.NO_CONSENT.with(Advice.names(dissenting)).problem());
     }
 
     /** N5 to N11. */
@@ -77,57 +75,56 @@ final class SearchRules {
         PeerState best = Collections.max(
                 running,
                 Comparator.comparing((PeerState other) -> hasFounder(other, id))
-                        .thenComparing(other -> other.member(id).isPresent())
-                        .thenComparing(other -> hasMajority(view, other, running) && other.admits())
+                        .thenComparing(other -> other.member(id) != null)
+                        .thenComparing(other -> hasMajority(view, other) && other.admits())
                         .thenComparing(PeerState::admits)
                         .thenComparing(PeerState::leads));
+        List<PeerState> cluster = historyOf(view, best);
         // A force has chosen its history, unless those that it left behind have gone on.
         boolean isChosen = running.stream()
-                .filter(other -> Histories.haveParted(best, other))
-                .allMatch(other -> other.leader() == 0 && best.hasLeftBehind(other));
+                .allMatch(other -> cluster.contains(other) || (other.leader() == 0 && best.hasLeftBehind(other)));
         Optional<Version> version = Version.parse(best.clusterVersion());
-        if (!isChosen && !hasMajority(view, best, running)) {
+        Version highest = Version.parse(view.own().clusterVersion()).orElseThrow();
+        boolean founds = hasFounder(best, id);
+        if (!isChosen && !hasMajority(view, best)) {
             return Obstacle.TWO_HISTORIES.with(Advice.sides(running));
         } else if (running.stream().anyMatch(other -> other.hasSeenRunning(id))) {
             return new Step.DrawId();
-        } else if (version.isPresent()
-                && Version.parse(view.own().clusterVersion()).orElseThrow().below(version.get())) {
+        } else if (version.isPresent() && highest.below(version.get())) {
             return new Step.Refuse(
                     "cannot join a cluster of version " + version.get() + "; raise or remove --compatibility-level");
-        } else if (hasFounder(best, id) || best.member(id).isPresent()) {
-            boolean founds = hasFounder(best, id);
-            RemoteCluster cluster =
+        } else if (founds || best.member(id) != null) {
+            RemoteCluster found =
                     new RemoteCluster(best.clusterId(), founds ? best.founders() : best.members(), version);
             return new Step.Begin(
-                    new ListedPlace(id, cluster, founds, best.details().forks()));
+                    new ListedPlace(id, found, founds, best.details().forks()));
         } else if (running.stream().allMatch(other -> other.leader() == 0)) {
-            return Advice.lostQuorum("this member has no data", running);
-        } else if (!namesQuorumOf(view, best)) {
-            return Obstacle.NO_QUORUM_LISTED.with(best.name(), Advice.describe(best.voters(), ", "));
+            return Advice.lostQuorum(running, "this member has no data");
+        } else if (2
+                        * best.voters().stream()
+                                .filter(voter -> names(view, voter))
+                                .count()
+                <= best.voters().size()) {
+            return Obstacle.NO_QUORUM_LISTED.with(best.name(), Advice.describe(best.voters()));
         }
-        return VoteRules.askToJoin(
-                view, other -> other.hasData() && !Histories.haveParted(best, other), "it has asked to be added");
+        return VoteRules.askToJoin(view, cluster, "it has asked to be added");
     }
 
     private static boolean hasFounder(PeerState other, long id) {
         return other.founders().stream().anyMatch(founder -> founder.id() == id);
     }
 
-    private static boolean hasMajority(View view, PeerState one, List<PeerState> running) {
-        return 2
-                        * running.stream()
-                                .filter(other -> !Histories.haveParted(one, other))
-                                .count()
-                > view.own().listed().size();
+    private static List<PeerState> historyOf(View view, PeerState one) {
+        return view.states(other -> other == one || (other.hasData() && !Histories.haveParted(one, other)));
+    }
+
+    private static boolean hasMajority(View view, PeerState one) {
+        return 2 * historyOf(view, one).size() > view.own().listed().size();
     }
 
     /** A voter is named if the list has its URL, or another one that leads to it. */
-    private static boolean namesQuorumOf(View view, PeerState cluster) {
-        long named = cluster.voters().stream()
-                .filter(voter -> !Collections.disjoint(
-                                voter.peerUrls(), view.own().listed().values())
-                        || view.states().stream().anyMatch(other -> other.runs(cluster.clusterId(), voter.id())))
-                .count();
-        return 2 * named > cluster.voters().size();
+    private static boolean names(View view, ClusterMember voter) {
+        return !Collections.disjoint(voter.peerUrls(), view.own().listed().values())
+                || !view.states(other -> other.id() == voter.id()).isEmpty();
     }
 }

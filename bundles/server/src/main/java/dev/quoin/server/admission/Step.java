@@ -3,7 +3,7 @@ package dev.quoin.server.admission;
 import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.membership.ClusterMember;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What the {@link Planner} tells a member to do next. */
 sealed interface Step {
@@ -21,7 +21,7 @@ sealed interface Step {
     record Wait(Obstacle obstacle, String problem) implements Step {}
 
     /** Keep the data, and serve no client. With a step {@code meanwhile}, the member takes that too, and admits others. */
-    record StandApart(String problem, Optional<Step> meanwhile) implements Step {}
+    record StandApart(String problem, @Nullable Step meanwhile) implements Step {}
 
     /** Set the data aside, and join anew. */
     record SetAside(String problem) implements Step {}

@@ -3,6 +3,7 @@ package dev.quoin.server.admission;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.PeerSurvey.Answer;
+import dev.quoin.server.admission.PeerSurvey.Kind;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.ClusterMember;
@@ -13,35 +14,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All that the {@link Planner} knows.
  *
  * @param answers what was heard at each URL. An answer that does not count is turned into silence here
- * @param newcomer the member that asks, on the occasion {@code JOIN_REQUEST}
+ * @param links what the member knows of another one by its ID
+ * @param apartFrom the last answers of the members that it stands apart from
+ * @param newcomer the member that asks to join, if one does
  */
 record View(
-        Occasion occasion,
         Mode mode,
         PeerState own,
+        Set<Fact> facts,
         List<Answer> answers,
-        Links links,
-        Memory memory,
+        LongFunction<Link> links,
+        List<PeerState> apartFrom,
         @Nullable PeerState newcomer) {
-
-    enum Occasion {
-        NO_DATA,
-        START,
-        ROUND,
-        JOIN_REQUEST,
-        REMOVED,
-        OUTDATED_LOG,
-        OTHER_LEADER
-    }
 
     /** The member has {@code --members}, {@code --join}, or only etcd's flags. */
     enum Mode {
@@ -50,156 +42,162 @@ record View(
         FLAGS;
 
         static Mode of(MemberOptions options, MemberDependencies dependencies) {
-            if (options.isListed()) {
-                return LIST;
-            }
-            return dependencies.discovery().joinSettings().isSet() ? JOIN : FLAGS;
+            boolean joins = dependencies.discovery().joinSettings().isSet();
+            return options.isListed() ? LIST : joins ? JOIN : FLAGS;
         }
     }
 
     enum Fact {
-        /** It has {@code --join-replace}. */
-        REPLACES,
-        /** Its data directory has {@code member.set-aside}. */
-        HAS_SET_ASIDE,
-        /** It was restored as one of several, and has not compared its history with that of another one yet. */
-        JUST_RESTORED,
-        /** An earlier process had begun to leave the cluster. */
-        LEAVING,
+        BEFORE_RAFT,
         /** It has applied an entry of its own since its start. */
         CAUGHT_UP,
-        /** It has served clients since its start. */
-        SERVED,
-        /** It admits others if it votes. */
-        ADMITS,
-        /** It has asked the others since it caught up. */
-        ASKED,
-        /** It has been ready since its start. */
+        ASKED_SINCE_CAUGHT_UP,
+        HAS_SERVED,
         WAS_READY,
+        ADMITS,
         /** It neither serves nor admits, and no write of its own can still be committed. */
         QUIET,
-        /** An operator has asked it to continue alone. */
+        /** It was restored as one of several, and has not compared its history with that of another one yet. */
+        JUST_RESTORED,
+        /** It has joined by itself, and has not voted yet. */
+        JOINING,
+        /** An earlier process had begun to leave the cluster. */
+        LEAVING,
+        HAS_JOIN_REPLACE,
+        HAS_SET_ASIDE,
         FORCE_REQUESTED,
+        NOTHING_APPLIED,
         /** A linearizable read has just failed. */
         NO_QUORUM,
-        /** The limit on learners allows another one. */
         ROOM_FOR_LEARNER,
-        /** It will not ask again why it was removed. */
-        LAST_ATTEMPT
+        /** Another member has refused its connection as that of a removed member. */
+        REFUSED,
+        REMOVED,
+        /** Its log lacks entries that it has acknowledged. */
+        LOG_OUTDATED,
+        /** The leader of another history with its IDs has just sent it a message. */
+        OTHER_LEADER
     }
 
-    /**
-     * What the member knows of others by their IDs.
-     *
-     * @param connected the members that it has a connection with, and itself
-     * @param reachedBy the members that have connected to it
-     * @param silent for how long each member has been silent that is so now
-     */
-    record Links(
-            Set<Long> connected, Set<Long> reachedBy, Map<Long, Duration> silent, Function<Long, Removal> removals) {
-        static final Links NONE = new Links(Set.of(), Set.of(), Map.of(), id -> Removal.NONE);
+    /** Whether this member has a connection to another one, whether that one has dialed it, and for how long it has been silent. */
+    record Link(boolean connected, boolean dialsIn, Duration silence, Removal removal) {
+        static final Link NONE = new Link(false, false, Duration.ZERO, Removal.NONE);
     }
-
-    /**
-     * What the member remembers.
-     *
-     * @param apartFrom the last answers of the members that it stands apart from
-     * @param joining the members that the cluster had when this one joined it; none once it has voted
-     * @param refusedBy the member that has last refused it as removed, or 0
-     * @param otherLeader describes another history's leader that has just sent it a message, or is empty
-     */
-    record Memory(
-            Set<Fact> facts,
-            List<PeerState> apartFrom,
-            List<ClusterMember> joining,
-            long refusedBy,
-            String otherLeader) {}
 
     View {
-        answers = answers.stream()
-                .map(answer -> answer.state()
-                        .flatMap(state -> doubt(own, newcomer, answer.url(), state))
-                        .map(doubt -> new Answer(answer.url(), Optional.empty(), Answer.Kind.STRANGER, doubt))
-                        .orElse(answer))
-                .toList();
+        answers = answers.stream().map(answer -> checked(answer, own, newcomer)).toList();
     }
 
     /** A name is no identity: an address may have passed to another member, or to another cluster with the same names. */
-    private static Optional<String> doubt(PeerState own, @Nullable PeerState newcomer, String url, PeerState other) {
-        if (!other.token().equals(own.token())) {
-            return Optional.of("it has another --initial-cluster-token");
+    private static Answer checked(Answer answer, PeerState own, @Nullable PeerState newcomer) {
+        PeerState other = answer.state();
+        if (other == null) {
+            return answer;
+        } else if (!other.token().equals(own.token())) {
+            return new Answer(answer.url(), Kind.STRANGER, null, "it has another --initial-cluster-token");
         }
-        boolean isListed = url.equals(own.listed().get(other.name()));
-        boolean isRecorded = (!other.hasData() || other.clusterId() == own.clusterId())
-                && own.member(other.id())
-                        .filter(entry -> Addresses.has(entry, url))
-                        .isPresent();
-        return isListed || isRecorded || (newcomer != null && newcomer.id() == other.id())
-                ? Optional.empty()
-                : Optional.of("its name is " + Quoted.text(other.name()));
+        ClusterMember entry = other.hasData() && other.clusterId() != own.clusterId() ? null : own.member(other.id());
+        boolean wasAsked = answer.url().equals(own.listed().get(other.name()))
+                || (entry != null && Addresses.has(entry, answer.url()))
+                || (newcomer != null && newcomer.id() == other.id());
+        return wasAsked
+                ? answer
+                : new Answer(answer.url(), Kind.STRANGER, null, "its name is " + Quoted.text(other.name()));
     }
 
     boolean has(Fact fact) {
-        return memory.facts().contains(fact);
+        return facts.contains(fact);
     }
 
-    boolean isConnected(ClusterMember member) {
-        return links.connected().contains(member.id());
+    Link link(ClusterMember member) {
+        return links.apply(member.id());
     }
 
-    Stream<Answer> answersAt(List<String> urls) {
-        return answers.stream().filter(answer -> urls.contains(answer.url()));
+    List<ClusterMember> members(Predicate<ClusterMember> wanted) {
+        return own.members().stream().filter(wanted).toList();
     }
 
-    Optional<PeerState> stateAt(@Nullable String url) {
-        return answersAt(Stream.ofNullable(url).toList())
-                .flatMap(answer -> answer.state().stream())
-                .findFirst();
+    List<ClusterMember> voters(Predicate<ClusterMember> wanted) {
+        return members(member -> !member.learner() && wanted.test(member));
     }
 
-    /** Returns the state of each process that has answered, once. */
-    List<PeerState> states() {
+    boolean isMajority(Predicate<ClusterMember> wanted) {
+        return 2 * voters(wanted).size() > own.voters().size();
+    }
+
+    boolean answers(ClusterMember member, Kind kind) {
+        return answers.stream()
+                .anyMatch(each -> each.kind() == kind && member.peerUrls().contains(each.url()));
+    }
+
+    /** Returns whether the process with this state has answered at a URL. */
+    boolean leadsTo(@Nullable String url, PeerState process) {
+        return answers.stream().anyMatch(each -> each.url().equals(url) && process.isSameProcessAs(each.state()));
+    }
+
+    String urlOf(PeerState process) {
+        return answers.stream()
+                .filter(each -> process.isSameProcessAs(each.state()))
+                .toList()
+                .get(0)
+                .url();
+    }
+
+    /** Returns the wanted states among those of the other processes that have answered. */
+    List<PeerState> states(Predicate<PeerState> wanted) {
         List<PeerState> states = new ArrayList<>();
         for (Answer answer : answers) {
-            answer.state()
-                    .filter(state -> states.stream().noneMatch(state::isSameProcessAs))
-                    .ifPresent(states::add);
+            PeerState state = answer.state();
+            if (state != null
+                    && !own.isSameProcessAs(state)
+                    && wanted.test(state)
+                    && states.stream().noneMatch(state::isSameProcessAs)) {
+                states.add(state);
+            }
         }
         return states;
     }
 
-    Relation relation(PeerState other) {
-        return Histories.relate(own.withRemoval(links.removals().apply(other.id())), other);
-    }
-
     List<PeerState> states(Relation relation) {
-        return states().stream().filter(other -> relation(other) == relation).toList();
+        return states(other -> relation(other) == relation);
     }
 
-    /** Returns the state of a member of this history, which may be this one. */
+    Relation relation(PeerState other) {
+        return Histories.relate(own, links.apply(other.id()).removal(), other);
+    }
+
+    /** Returns the state of a running member of this history, which may be this one. */
     Optional<PeerState> stateOf(ClusterMember member) {
-        return Stream.concat(Stream.of(own), states().stream())
-                .filter(state -> state.id() == member.id() && (state.equals(own) || relation(state) == Relation.SAME))
-                .findFirst();
+        return member.id() == own.id()
+                ? Optional.of(own)
+                : states(other -> other.id() == member.id() && relation(other) == Relation.SAME).stream()
+                        .findFirst();
+    }
+
+    /** Returns the list of a running member, which is empty if it has none or is etcd. */
+    Optional<Map<String, String>> listOf(ClusterMember member) {
+        boolean isEtcd = link(member).connected() && answers(member, Kind.NO_STATE);
+        return isEtcd ? Optional.of(Map.of()) : stateOf(member).map(PeerState::listed);
     }
 
     /** Returns whether a member takes part. A learner must answer, because one that only makes connections could never vote. */
     boolean hears(ClusterMember member) {
         return member.id() == own.id()
                 || member.id() == own.leader()
-                || (!member.learner() && isConnected(member))
-                || states().stream().anyMatch(state -> state.id() == member.id())
-                || answersAt(member.peerUrls()).anyMatch(answer -> answer.kind() == Answer.Kind.STARTING);
+                || (!member.learner() && link(member).connected())
+                || !states(other -> other.id() == member.id()).isEmpty()
+                || answers(member, Kind.STARTING);
     }
 
     /** Returns the members with another history. One that would not give way still counts while it is silent. */
     List<PeerState> otherHistories() {
-        List<PeerState> states = states();
-        Set<String> answering = states.stream().map(PeerState::name).collect(Collectors.toSet());
-        Stream<PeerState> remembered = memory.apartFrom().stream()
-                .filter(other -> !answering.contains(other.name()))
-                .filter(other -> Set.of(Relation.DIFFERENT, Relation.SUPERSEDED).contains(relation(other)));
-        return Stream.concat(states.stream().filter(other -> relation(other).isApart()), remembered)
-                .toList();
+        List<PeerState> others = states(other -> other.hasData() && relation(other) != Relation.SAME);
+        for (PeerState last : apartFrom) {
+            boolean stays = relation(last) == Relation.DIFFERENT || relation(last) == Relation.SUPERSEDED;
+            if (stays && states(other -> other.name().equals(last.name())).isEmpty()) {
+                others.add(last);
+            }
+        }
+        return others;
     }
 }

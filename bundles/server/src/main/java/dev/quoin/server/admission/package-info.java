@@ -29,20 +29,25 @@
  * A member with data, before it enters Raft and then each second (Planner)
  * D1  it was just restored, and a cluster has run from that snapshot  set the data aside
  * D2  it was just restored, and a cluster has its IDs and other data  refuse to start
- * D3  a copy of it runs, and it is the second of the two              start again, and then set the data aside
- * D4  an operator asks it to continue alone                           do so if no leader can be found
- * D5  its history has removed it, and no quorum counts on it          end the run, and go on at R1
- * D6  another history has all of its writes, and prevails             stop serving, and then set the data aside
- * D7  there is another history, and its own lacks a listed majority   stand apart; after a force, go on admitting
- * D8  its voters are no majority of the list, and it has not asked    ask before it serves
- * D9  it has no leader, and a voter is gone for good                  wait, and name the member to force
- * D10 the cluster has it at another URL                               announce its URL, once another member reaches it there
- * D11 it has not caught up, or nobody connects to it                  wait
- * D12 it is a learner that the voters' lists deny a vote              serve without a vote
- * D13 it is a learner, and the quorum would depend on it              wait
- * D14 it is a learner                                                 ask for its promotion
- * D15 it leads, and V3 or V4 applies                                  take that step; hand over before its own removal
- * D16 otherwise                                                       serve
+ * D3  its log is older than what it has acknowledged                  set the data aside if it may join again
+ * D4  it has no list, votes alone, and another history's leader calls set the data aside
+ * D5  it was removed as it left or joined, and may join again         set the data aside
+ * D6  the cluster has removed it, and its own list has its name       set the data aside
+ * D7  it was removed otherwise                                        stop, and say why
+ * D8  a copy of it runs, and it is the second of the two              start again, and then set the data aside
+ * D9  an operator asks it to continue alone                           do so if no leader can be found
+ * D10 another history has all of its writes, and prevails             stop serving, and then set the data aside
+ * D11 there is another history, and its own lacks a listed majority   stand apart; after a force, go on admitting
+ * D12 its voters are no majority of the list, and it has not asked    ask before it serves
+ * D13 it has no leader, and a voter may be gone for good              wait, and name the member to force
+ * D14 the cluster has it at another URL                               announce its URL, once another member reaches it there
+ * D15 it has not caught up, or nobody connects to it                  wait
+ * D16 it is a learner that the voters' lists deny a vote              serve without a vote
+ * D17 it is a learner, and the quorum would depend on it              wait
+ * D18 it is a learner                                                 ask for its promotion
+ * D19 it leads, and one of V2 to V4 applies                           take that step; hand over before its own removal
+ * D20 otherwise                                                       serve
+ * A report of its removal counts only if no quorum counts on it.
  *
  * A voter that a newcomer or a learner asks (VoteRules)
  * V1  the newcomer does not answer at its URLs                        refuse
@@ -53,13 +58,6 @@
  * V6  another learner is about to vote, or a former self has its URL  refuse for now
  * V7  otherwise                                                       add it as a learner, if need be beyond the limit on learners
  * No voter is removed unless the others are a connected quorum.
- *
- * A member that the cluster no longer counts on (Planner)
- * R1  it has left, or never finished joining, and may join again      set the data aside
- * R2  the cluster has removed it, and its own list has its name       set the data aside
- * R3  it was removed otherwise                                        stop, and say why
- * R4  its log is older than what it has acknowledged                  set the data aside if it may join again, else stop
- * R5  it has no list, votes alone, and another history's leader calls set the data aside
  * </pre>
  */
 @NullMarked

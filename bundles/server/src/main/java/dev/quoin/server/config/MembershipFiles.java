@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The files in which a member keeps its way into its cluster and out of it. {@code bundles/server/DATA-DIRECTORY.md} has their
@@ -139,8 +138,13 @@ public final class MembershipFiles {
                 .map(text -> parse(text, AcceptedForce.class).orElse(new AcceptedForce(0, WriteCounters.UNKNOWN)));
     }
 
-    public void setForced(@Nullable AcceptedForce force) throws IOException {
-        files.set(FORCED, force == null ? null : GSON.toJson(force) + "\n");
+    public void acceptForce(long applied, WriteCounters writes) throws IOException {
+        files.set(FORCED, GSON.toJson(new AcceptedForce(applied, writes)) + "\n");
+        deleteForceRequest();
+    }
+
+    public void clearForced() throws IOException {
+        files.set(FORCED, null);
     }
 
     /** Returns the forces and restores that this member's history has been through, oldest first. */
@@ -158,6 +162,13 @@ public final class MembershipFiles {
                 .map(fork -> GSON.toJson(fork) + "\n")
                 .collect(Collectors.joining());
         files.set(FORKS, forks.isEmpty() ? null : text);
+    }
+
+    /** For a directory that goes back to etcd, which would leave these files outdated. */
+    void deleteHistory() throws IOException {
+        for (String name : List.of(FOUNDERS, JOINING, FORKS, LISTED_AS)) {
+            files.set(name, null);
+        }
     }
 
     /** Without a damaged record, a member can prove less about its data, and so keeps it. */

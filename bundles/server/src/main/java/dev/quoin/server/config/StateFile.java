@@ -1,10 +1,7 @@
 package dev.quoin.server.config;
 
 import static dev.quoin.gocompat.datadir.DataLayout.FENCED;
-import static dev.quoin.gocompat.datadir.DataLayout.FORKS;
-import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
 import static dev.quoin.gocompat.datadir.DataLayout.JOINED;
-import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
 import static dev.quoin.gocompat.datadir.DataLayout.OWED;
 import static dev.quoin.gocompat.datadir.DataLayout.REBUILT;
 import static dev.quoin.gocompat.datadir.DataLayout.STATE;
@@ -129,9 +126,10 @@ public final class StateFile {
 
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
-        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED, FOUNDERS, JOINING, FORKS)) {
+        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED)) {
             files.set(name, null);
         }
+        new MembershipFiles(directory, disk).deleteHistory();
     }
 
     /** A backend without any record of the state is that of a release before {@code upgraded}. */

@@ -57,7 +57,7 @@ class PeerStateTest {
                 request -> CompletableFuture.completedFuture(new PeerResponse(503, Map.of(), body.getBytes(UTF_8))),
                 Duration.ofSeconds(1));
         assertThat(survey.ask(SELF.peerUrls(), 0).join().get(0).kind())
-                .isEqualTo(starting ? PeerSurvey.Answer.Kind.STARTING : PeerSurvey.Answer.Kind.STRANGER);
+                .isEqualTo(starting ? PeerSurvey.Kind.STARTING : PeerSurvey.Kind.STRANGER);
     }
 
     @Seeded

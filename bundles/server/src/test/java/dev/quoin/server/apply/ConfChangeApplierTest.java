@@ -56,6 +56,19 @@ class ConfChangeApplierTest {
     }
 
     @Test
+    void addsALearnerBeyondTheLimitOnlyByAMarkedEntryAndThenCutsTheLog() throws Exception {
+        members.add(3, true, "m3");
+        ClusterMember learner = new ClusterMember(4, List.of("http://d:1"), true, "m4", List.of());
+        assertThat(apply(ConfChangeType.ADD_LEARNER_NODE, 4, MembershipJson.addition(learner, false)))
+                .contains("too many learner");
+        assertThat(members.membership.versions().takeSnapshotRequest()).isFalse();
+        assertThat(apply(ConfChangeType.ADD_LEARNER_NODE, 4, MembershipJson.addition(learner, true)))
+                .isEmpty();
+        assertThat(members.membership.member(4)).isEqualTo(learner);
+        assertThat(members.membership.versions().takeSnapshotRequest()).isTrue();
+    }
+
+    @Test
     void turnsToTheNewUrls() throws Exception {
         apply(ConfChangeType.UPDATE_NODE, 2, "{\"id\":2,\"peerURLs\":[\"http://d:1\"]}");
         apply(ConfChangeType.UPDATE_NODE, 1, "{\"id\":1,\"peerURLs\":[\"http://e:1\"]}");
