@@ -126,6 +126,10 @@
           <classesDirectory>${bundle.directory}</classesDirectory>
           <!-- Without the parent's system property for Netty, which an application does not have. -->
           <argLine>${test.agent} ${test.compiler} ${test.heap} -XX:+UseSerialGC</argLine>
+          <!-- For the tests' own tools and bundles. The member does not read it. -->
+          <systemPropertyVariables>
+            <quoin.home>${quoin.home}</quoin.home>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
