@@ -84,7 +84,7 @@ class LostLogTest {
             assertThat(server.log())
                     .contains("entries that the log no longer holds")
                     .contains("restore the backend directory or a snapshot")
-                    .contains("add it again with an empty --data-dir");
+                    .contains("etcdutl rebuild --data-dir=");
         }
     }
 
