@@ -3,6 +3,7 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.compat.FailingTransactions;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Server;
@@ -23,6 +24,7 @@ final class Preload {
     static final int KEYS = 8_200;
 
     private static final int WRITERS = 32;
+    private static final int SURPLUS_MEGABYTES = 4;
     private static final ByteString FIRST = ByteString.copyFromUtf8("preload/");
     private static final ByteString LAST = ByteString.copyFromUtf8("preload0");
 
@@ -31,6 +33,7 @@ final class Preload {
     static void write(Server member) throws IOException {
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (Client client = new Client(member.clientPort())) {
+            FailingTransactions.write(client, SURPLUS_MEGABYTES);
             List<Future<?>> ends = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 int writer = i;

@@ -72,7 +72,7 @@ final class Side implements Closeable {
                         "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                         "FAKETIME_FORCE_MONOTONIC_FIX", "0"));
             } else if (setup == Setup.FREQUENT_SNAPSHOTS) {
-                member.flags("--snapshot-count=" + SlowLink.SNAPSHOT_COUNT).variable("QUOIN_HEAP", SlowLink.HEAP);
+                member.flags("--snapshot-count=" + SlowLink.SNAPSHOT_COUNT);
             } else if (setup == Setup.SMALL_QUOTA) {
                 member.flags("--quota-backend-bytes=" + Rewriting.QUOTA_BYTES);
             }

@@ -3,6 +3,7 @@ package dev.quoin.compat.hardship;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.compat.FailingTransactions;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Server;
@@ -15,18 +16,18 @@ import java.util.Random;
 enum SlowLink {
     /** Fewer entries than the 5,000 that a leader keeps behind a snapshot. */
     BY_LOG(600),
+    /** More entries than that, and more bytes than the store has. */
     BY_SNAPSHOT(7_500);
 
     static final int SNAPSHOT_COUNT = 1_000;
-
-    /** Quoin keeps at most a sixteenth of its heap behind a snapshot, and that must hold the missed bytes. */
-    static final String HEAP = "1g";
 
     private static final long BITS_PER_SECOND = 10_000_000;
     private static final int ROUND_TRIP_MILLIS = 60;
 
     /** These take 24 s, which is longer than the time-outs of streams and requests. */
     private static final int MISSED_BYTES = 30_000_000;
+
+    private static final int SURPLUS_MEGABYTES = 8;
 
     private final int puts;
 
@@ -46,6 +47,7 @@ enum SlowLink {
         follower.kill();
         List<Server> others = side.peersOf(follower);
         try (Client client = new Client(others.get(0))) {
+            FailingTransactions.write(client, this == BY_SNAPSHOT ? SURPLUS_MEGABYTES : 0);
             Bursts.inParallel(puts, index -> {
                 byte[] value = new byte[MISSED_BYTES / puts];
                 new Random(index).nextBytes(value);
