@@ -39,19 +39,15 @@ class CatchUpFromWalTest {
                                 .flags("--snapshot-count=20", "--strict-reconfig-check=false"))
                 .start()) {
             Server leader = cluster.member(0);
-            Cluster.put(leader, "first", "x");
+            // A follower gets the entries while they are smaller than the store.
+            write(leader, "before", MISSED_BYTES / 12);
             // As a learner, because the leader must go on without it.
             Server etcd = cluster.announceLearner(Kind.ETCD, leader);
             cluster.startAnnounced(etcd);
             etcd.awaitLine("published local member to cluster through raft");
-            etcd.kill();
+            etcd.stop();
 
-            try (Client client = new Client(leader)) {
-                for (int i = 0; i < MISSED_BYTES / LARGE_BYTES; i++) {
-                    client.put("large/" + i, Character.toString('a' + i % 26).repeat(LARGE_BYTES));
-                    client.put("small/" + i % 5, "v" + i);
-                }
-            }
+            write(leader, "missed", MISSED_BYTES);
             Await.until("a snapshot of the leader", () -> leader.printed("saved snapshot"));
             etcd.launch();
             cluster.promote(etcd, leader);
@@ -61,6 +57,15 @@ class CatchUpFromWalTest {
             assertThat(leader.wholeLog()).contains("sending entries from the WAL");
             assertThat(leader.wholeLog())
                     .doesNotContain("sending database snapshot", "cannot read entries from the WAL");
+        }
+    }
+
+    private static void write(Server member, String prefix, int bytes) {
+        try (Client client = new Client(member)) {
+            for (int i = 0; i < bytes / LARGE_BYTES; i++) {
+                client.put(prefix + i, Character.toString('a' + i % 26).repeat(LARGE_BYTES));
+                client.put("small" + i % 5, "v" + i);
+            }
         }
     }
 }
