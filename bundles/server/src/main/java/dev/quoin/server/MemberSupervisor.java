@@ -184,18 +184,12 @@ final class MemberSupervisor {
         if (!run.awaitProviders() || !awaitDirectory(run)) {
             return;
         }
-        EtcdServer opened;
-        try {
-            opened = run.open();
-        } catch (ObsoleteData.FoundException e) {
+        EtcdServer opened = SafeCaller.<@Nullable EtcdServer, RuntimeException>call(run::open, failure -> {
             DIRECTORY.release();
-            run.restartIf(State.STARTING);
-            return;
-        } catch (BootException | IOException | RuntimeException | LinkageError e) {
-            // A LinkageError: a bundle that was updated in the running process does not fit the others.
-            DIRECTORY.release();
-            notifier.notOpened(e, !run.is(State.STARTING));
-            run.retryLater();
+            run.notOpened(failure);
+            return null;
+        });
+        if (opened == null) {
             return;
         }
         notifier.opened();
@@ -230,14 +224,7 @@ final class MemberSupervisor {
             }
             if (stopped != null && run != null) {
                 run.withdraw.run();
-                ProviderRun providers = Objects.requireNonNull(run.providers);
-                NextMember follows =
-                        next == NextMember.AT_ONCE && !providers.mayLeaveOpen() ? NextMember.PERHAPS : next;
-                stop(stopped, run.index == null ? NextMember.NONE : follows, () -> {
-                    if (run.index != null) {
-                        providers.closed(stopped.state().holdings(run.openedIndex));
-                    }
-                });
+                stop(stopped, run.follower(next), () -> run.closed(stopped));
                 status.closed();
             }
         }
@@ -285,8 +272,7 @@ final class MemberSupervisor {
             try {
                 return conditions.awaitProviders(startOptions.directory(), () -> is(State.STARTING), this::step);
             } catch (IOException e) {
-                notifier.notOpened(e, !is(State.STARTING));
-                retryLater();
+                notOpened(e);
                 return false;
             }
         }
@@ -357,7 +343,30 @@ final class MemberSupervisor {
             }
         }
 
-        void retryLater() {
+        /** Returns for whom this run may leave its files open. */
+        NextMember follower(NextMember next) {
+            if (index == null) {
+                return NextMember.NONE;
+            }
+            boolean mayLeaveOpen = Objects.requireNonNull(providers).mayLeaveOpen();
+            return next == NextMember.AT_ONCE && !mayLeaveOpen ? NextMember.PERHAPS : next;
+        }
+
+        void closed(EtcdServer stopped) {
+            if (index != null) {
+                SafeCaller.run(
+                        () -> Objects.requireNonNull(providers)
+                                .closed(stopped.state().holdings(openedIndex)),
+                        e -> LOG.warn("a provider does not tell its revision", e));
+            }
+        }
+
+        void notOpened(Throwable failure) {
+            if (failure instanceof ObsoleteData.FoundException) {
+                restartIf(State.STARTING);
+                return;
+            }
+            notifier.notOpened(failure, !is(State.STARTING));
             if (fail()) {
                 submit(() -> restartIf(State.FAILED), RETRY_MILLIS);
             }

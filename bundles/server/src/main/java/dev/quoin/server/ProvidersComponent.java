@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.providers.ProviderChange;
 import dev.quoin.api.providers.Providers;
@@ -25,7 +26,8 @@ public final class ProvidersComponent implements Providers {
 
     @Activate
     public ProvidersComponent(BundleContext context, @Reference ServiceComponentRuntime runtime) {
-        providers = new FrameworkProviders(context, runtime, () -> StartConditions.hasLauncherStarted(context));
+        providers = new FrameworkProviders(
+                context, runtime, () -> StartConditions.isMet(context, ServiceRoles.BUNDLES_STARTED));
     }
 
     @Activate

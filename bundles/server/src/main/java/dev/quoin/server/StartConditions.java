@@ -38,7 +38,7 @@ final class StartConditions {
     }
 
     static StartConditions of(BundleContext context, ProviderGuard providers) {
-        return new StartConditions(role -> isMet(context, "(quoin.role=" + role + ")"), providers);
+        return new StartConditions(role -> isMet(context, role), providers);
     }
 
     ProviderGuard providers() {
@@ -83,15 +83,10 @@ final class StartConditions {
         return false;
     }
 
-    /** Returns whether the launcher, if there is one, has started all bundles. Other bundles may hold the member back for longer. */
-    static boolean hasLauncherStarted(BundleContext context) {
-        return isMet(context, "(&(quoin.role=" + ServiceRoles.BUNDLES_STARTED + ")(service.bundleid=0))");
-    }
-
-    private static boolean isMet(BundleContext context, String filter) {
+    static boolean isMet(BundleContext context, String role) {
         try {
             for (ServiceReference<BooleanSupplier> reference :
-                    context.getServiceReferences(BooleanSupplier.class, filter)) {
+                    context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + role + ")")) {
                 BooleanSupplier condition = context.getService(reference);
                 boolean holds = condition != null && condition.getAsBoolean();
                 context.ungetService(reference);
@@ -101,7 +96,7 @@ final class StartConditions {
             }
             return true;
         } catch (InvalidSyntaxException e) {
-            throw new IllegalArgumentException(filter, e);
+            throw new IllegalArgumentException(role, e);
         } catch (IllegalStateException stopped) {
             // This bundle is stopping, which ends the wait.
             return false;

@@ -332,14 +332,15 @@ final class LocalChange {
             if (!deployment.isReturn(store.get().outcome())
                     || change.kind() != Change.Kind.UPDATE
                     || !inventory.isAdded(change.name())
-                    || !isRunning(change.name(), inventory)) {
+                    || !isRunning(change.name(), inventory)
+                    || (affected(change).contains(SERVER) && installation.restartsMember(change.name()))) {
                 throw e;
             }
             stop(change.name());
         }
     }
 
-    /** An update accepts a version with fewer components, or a predecessor whose stop fails, only while the bundle is stopped. */
+    /** A version whose stop hangs is replaced while it is stopped. That skips the check of the data, so it is not for providers. */
     private void stop(String bundle) throws DeployException, IOException {
         Change stop = Change.of(Change.Kind.STOP, bundle);
         holdClients.accept(true);

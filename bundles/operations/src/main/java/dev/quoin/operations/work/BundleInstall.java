@@ -72,6 +72,7 @@ public final class BundleInstall {
                         () -> installed.forEach(this::rollBack));
             } else {
                 start(installed);
+                check.verifyStarted(installed);
                 finish(operation, jars, installed);
             }
         } catch (OperationException e) {
@@ -97,8 +98,6 @@ public final class BundleInstall {
         for (Bundle bundle : installed) {
             start(bundle);
         }
-        bundles.providers().awaitSettled();
-        check.verifyStarted(installed);
     }
 
     private void finish(RunningOperation operation, List<CandidateJar> jars, List<Bundle> installed)

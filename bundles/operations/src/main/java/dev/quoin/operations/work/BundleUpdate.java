@@ -189,30 +189,32 @@ public final class BundleUpdate {
     /** Stops, replaces and starts. After a failure the member stays stopped: it would start without the bundle. */
     private void turn(RunningOperation operation, Bundle target, @Nullable Path jar, State before, boolean back)
             throws OperationException {
-        boolean ran = before.ran;
-        boolean member = before.member;
-        if (member) {
-            operation.now("stopping the member");
-            tools.hold.end();
+        if (!before.member) {
+            swap(target, jar, before, back);
+            return;
         }
-        if (ran && back) {
+        operation.now("stopping the member");
+        tools.hold.end();
+        StartStop.beforeMember(tools.context, () -> swap(target, jar, before, back));
+        operation.now("starting the member");
+        tools.readiness.expect();
+        tools.hold.begin();
+    }
+
+    private void swap(Bundle target, @Nullable Path jar, State before, boolean back) throws OperationException {
+        if (before.ran && back) {
             StartStop.haltAnyway(target);
-        } else if (ran) {
+        } else if (before.ran) {
             StartStop.halt(target);
         }
         if (before.critical) {
             tools.readiness.expect();
         }
         content(target, jar);
-        if (ran) {
+        if (before.ran) {
             StartStop.start(target, "Build it against the installed versions (quoin bundles --all).");
         } else {
             resolve(target);
-        }
-        if (member) {
-            operation.now("starting the member");
-            tools.readiness.expect();
-            tools.hold.begin();
         }
     }
 

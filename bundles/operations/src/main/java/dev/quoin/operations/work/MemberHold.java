@@ -39,6 +39,7 @@ public final class MemberHold {
         if (missing.withholds()) {
             return;
         }
+        bundles.providers().awaitSettled();
         for (Bundle bundle : bundles.list(false)) {
             if (isServer(bundle)) {
                 components.enable(bundle, COMPONENT);

@@ -41,6 +41,7 @@ public record ProviderTrial(BundleUpdate.Tools tools) {
                     () -> {
                         boolean provided = provide(bundles);
                         turn(provided, change);
+                        tools.check().verifyStarted(bundles);
                         if (provided || provide(bundles)) {
                             operation.now("restarting the member");
                             tools.check().verify(before, readiness::failure);
@@ -74,12 +75,13 @@ public record ProviderTrial(BundleUpdate.Tools tools) {
         try {
             StartStop.beforeMember(tools.context(), () -> {
                 task.run();
-                new CoreProviders(tools.context()).awaitSettled();
                 tools.readiness().expect();
             });
         } finally {
             if (stopMember) {
                 tools.hold().begin();
+            } else {
+                new CoreProviders(tools.context()).awaitSettled();
             }
         }
     }

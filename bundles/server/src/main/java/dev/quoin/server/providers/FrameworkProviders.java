@@ -44,7 +44,7 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         this.context = context;
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         registrations = new Registrations(context);
-        rebinder = new Rebinder(registrations, runtime, bundlesStarted, this::frameworkStops);
+        rebinder = new Rebinder(registrations, runtime, this::frameworkStops, bundlesStarted);
         hooks = new ProviderHooks(registrations, runtime, rebinder::changed);
     }
 

@@ -2,13 +2,13 @@ package dev.quoin.server.providers;
 
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.server.providers.Bindings.Binding;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,6 +16,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.slf4j.Logger;
@@ -23,7 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restarts the components that are not bound to the best providers, by disabling and enabling them on a thread of its own. A
- * greedy reference would do that only for Quoin's components, and in the order of their listeners.
+ * greedy reference would do that only for Quoin's components,  and in the order of their listeners.
+ *
+ * <p>It waits while bundles are being started, and while a provider's event is being delivered. Declarative Services may leave a
+ * component inactive for good, or deadlock, if it is disabled or enabled while another thread activates its users.
  */
 final class Rebinder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebinder.class);
@@ -31,12 +37,19 @@ final class Rebinder implements AutoCloseable {
     /** A component that stays bound to another provider is left so after this many restarts. */
     private static final int RESTARTS_MAX = 3;
 
-    private static final long START_POLL_MILLIS = 10;
+    private static final long POLL_MILLIS = 5;
+
+    /** The methods of {@code BundleContext} and {@code ServiceRegistration} that send a service event. */
+    private static final Pattern SENDING = Pattern.compile("registerService|unregister|setProperties");
 
     private final Registrations registrations;
     private final ServiceComponentRuntime runtime;
-    private final BooleanSupplier bundlesStarted;
     private final BooleanSupplier frameworkStops;
+    private final BooleanSupplier bundlesStarted;
+
+    /** The threads that may still be delivering the event of a provider. */
+    private final Set<Thread> senders = ConcurrentHashMap.newKeySet();
+
     private final ExecutorService thread =
             new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread made = new Thread(task, "quoin-providers");
@@ -54,16 +67,17 @@ final class Rebinder implements AutoCloseable {
     Rebinder(
             Registrations registrations,
             ServiceComponentRuntime runtime,
-            BooleanSupplier bundlesStarted,
-            BooleanSupplier frameworkStops) {
+            BooleanSupplier frameworkStops,
+            BooleanSupplier bundlesStarted) {
+        this.bundlesStarted = bundlesStarted;
         this.registrations = registrations;
         this.runtime = runtime;
-        this.bundlesStarted = bundlesStarted;
         this.frameworkStops = frameworkStops;
     }
 
     /** Notes that a provider has come, gone or changed. Any thread. */
     void changed() {
+        senders.add(Thread.currentThread());
         changes.incrementAndGet();
         try {
             thread.execute(this::catchUp);
@@ -79,15 +93,9 @@ final class Rebinder implements AutoCloseable {
     private void catchUp() {
         long seen = changes.get();
         try {
-            // The launcher's thread activates components until then, and must not meet this one among them.
-            while (handled < 0 && !bundlesStarted.getAsBoolean()) {
-                Thread.sleep(START_POLL_MILLIS);
-            }
-            seen = changes.get();
-            if (seen != handled && !frameworkStops.getAsBoolean()) {
-                for (List<Binding> due = due(); !due.isEmpty(); due = due()) {
-                    restart(due);
-                }
+            boolean done = seen == handled;
+            while (!done && !frameworkStops.getAsBoolean()) {
+                done = pass();
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -100,39 +108,63 @@ final class Rebinder implements AutoCloseable {
         }
     }
 
-    private List<Binding> due() {
+    /** Restarts what is due, or waits until it may. Returns true if nothing was due. */
+    private boolean pass() throws InterruptedException {
         for (CoreService service : CoreService.values()) {
             if (registrations.of(service).stream().anyMatch(one -> !one.rank().own())) {
                 contested.add(service);
             }
         }
-        List<Binding> due = new ArrayList<>();
-        Map<String, List<String>> best = new HashMap<>();
-        for (Binding binding : new Bindings(registrations, runtime).of(contested)) {
-            if (isDue(binding)) {
-                due.add(binding);
-            }
-            best.put(binding.key(), binding.best());
+        if (contested.isEmpty()) {
+            senders.clear();
+            return true;
         }
-        restarts.keySet().retainAll(best.keySet());
-        lastBest = best;
-        return due;
+        while (isDelivering()) {
+            Thread.sleep(POLL_MILLIS);
+        }
+        long before = changes.get();
+        List<Binding> all = new Bindings(registrations, runtime).of(contested);
+        List<Binding> due = all.stream().filter(this::isDue).toList();
+        if (before != changes.get() || (!due.isEmpty() && !bundlesStarted.getAsBoolean())) {
+            while (!due.isEmpty() && !bundlesStarted.getAsBoolean()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+            return false;
+        }
+        remember(all);
+        if (!due.isEmpty()) {
+            restart(due);
+        }
+        return due.isEmpty();
+    }
+
+    /** The framework announces an event before it delivers it, and only the sender's stack shows when it has finished. */
+    private boolean isDelivering() {
+        senders.removeIf(sender -> Stream.of(sender.getStackTrace())
+                .noneMatch(frame -> SENDING.matcher(frame.getMethodName()).matches()));
+        return !senders.isEmpty();
     }
 
     private boolean isDue(Binding binding) {
         if (binding.stale()) {
-            int count = restarts.merge(binding.key(), 1, Integer::sum);
-            if (count == RESTARTS_MAX + 1) {
-                LOG.warn("the component {} does not bind {}", binding.component().name, binding.best());
-            }
-            return count <= RESTARTS_MAX;
+            return restarts.getOrDefault(binding.key(), 0) < RESTARTS_MAX;
         }
-        restarts.remove(binding.key());
         // An inactive component still tracks the providers that it has found earlier. One that came after the hooks is
         // right at first, and may be activating.
         List<String> before = lastBest.get(binding.key());
         return !binding.active()
                 && (before == null ? handled < 0 || binding.ofQuoin() : !before.equals(binding.best()));
+    }
+
+    private void remember(List<Binding> all) {
+        lastBest = all.stream().collect(Collectors.toMap(Binding::key, Binding::best));
+        List<Binding> stale = all.stream().filter(Binding::stale).toList();
+        restarts.keySet().retainAll(stale.stream().map(Binding::key).toList());
+        for (Binding binding : stale) {
+            if (restarts.merge(binding.key(), 1, Integer::sum) == RESTARTS_MAX + 1) {
+                LOG.warn("the component {} does not bind {}", binding.component().name, binding.best());
+            }
+        }
     }
 
     /** Stops the users before their providers, so that the member hands over its leadership while all still work. */

@@ -35,6 +35,7 @@ final class ServerLayoutTest {
                     ".http",
                     ".integrity",
                     ".proposal",
+                    ".providers",
                     ".bootstrap",
                     ".peers",
                     ".snapshot",

@@ -111,6 +111,7 @@ final class ProvidersTest {
         for (String row : List.of(
                 "WAL/activate throws/the provider fails",
                 "WAL/open errs/the provider fails",
+                "WAL/takeContent errs/the provider fails",
                 "WAL/save throws/the provider fails",
                 "WAL/loses/the log ends at index",
                 "WAL/elsewhere/there is no log",
@@ -221,6 +222,9 @@ final class ProvidersTest {
 
     @Test
     void aReplacedBundleWithOneMoreComponentIsTakenBack() throws IOException {
+        Deployer deployer = new Deployer(directory.resolve("operator"));
+        deployer.trustedBy(member);
+        deployer.use("--endpoints=" + member.endpoint());
         start();
         TestJar jar = TestJar.copyOf(Repacked.original("wal"));
         jar.header("Service-Component", jar.headers().getValue("Service-Component") + ",extra.xml")
@@ -237,6 +241,18 @@ final class ProvidersTest {
             member.quoin(back);
             assertServes();
         }
+
+        member.quoin("bundle", "revert", "wal");
+        String file = "{bundles: '%s', trial: 0s}";
+        deployer.succeeds("apply", deployer.text(file.formatted(wrappers.write(jar))));
+        deployer.succeeds("rollback");
+        assertChain();
+
+        deployer.succeeds("apply", deployer.text(file.formatted(Repacked.version("wal", "9.0.0", directory))));
+        deployer.succeeds("apply", deployer.text(file.formatted(wrappers.write(jar))));
+        deployer.succeeds("rollback");
+        assertThat(member.quoin("status")).contains("WAL: dev.quoin.wal 9.0.0");
+        deployer.awaitConverged();
     }
 
     private void start() throws IOException {
