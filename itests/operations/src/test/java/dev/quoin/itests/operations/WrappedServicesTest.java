@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installs, restarts and removes a counting wrapper of each core service on three members under writes. */
+/**
+ * Installs, restarts and removes a counting wrapper of each core service on three members under writes. {@code -Drows=REGEX} chooses
+ * among the services.
+ */
 @Tag("long")
 final class WrappedServicesTest {
     @TempDir
@@ -44,6 +47,7 @@ final class WrappedServicesTest {
     @TestFactory
     Stream<DynamicTest> eachServiceCanBeWrapped() {
         return Stream.of(CoreService.values())
+                .filter(service -> service.name().matches(System.getProperty("rows", ".*")))
                 .map(service -> DynamicTest.dynamicTest(service.label(), () -> wrap(service)));
     }
 
