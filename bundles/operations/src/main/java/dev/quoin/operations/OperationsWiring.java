@@ -289,7 +289,8 @@ final class OperationsWiring implements AutoCloseable {
 
     private void changed(BundleEvent event) {
         if (!InstalledBundles.isOurs(event.getBundle())
-                && !CoreService.mayBeProvidedBy(event.getBundle().getHeaders("")::get)
+                && !CoreService.mayBeProvidedBy(
+                        header -> event.getBundle().getHeaders("").get(header))
                 && Components.offers(event.getBundle()).stream()
                         .noneMatch(type -> type.startsWith(InstalledBundles.PREFIX))) {
             return;
