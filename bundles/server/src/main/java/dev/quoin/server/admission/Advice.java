@@ -34,9 +34,9 @@ final class Advice {
                             : "this member serves without a vote until you stop " + describe(namesakes));
         }
         for (ClusterMember voter : view.voters(each -> VoteRules.drops(view, own.self(), each))) {
-            warnings.add("the quorum still counts " + voter.describe()
-                    + ", which --members does not list. Restart it and"
-                    + " a majority of the voters with this list, or run " + etcdctl(view, "remove", voter.id()));
+            warnings.add("the quorum still counts " + voter.describe() + ", which --members does not list. It is"
+                    + " removed when a majority of the voters run with this list, and it does too or has been silent"
+                    + " for 30 s. To remove it now, run " + etcdctl(view, "remove", voter.id()));
         }
         if (!view.otherHistories().isEmpty()) {
             warnings.add("the data of " + names(view.otherHistories()) + " is of another cluster");
