@@ -82,7 +82,7 @@ final class SpringScenarioTest {
     void theManualsCommandsGoToFiveMembersAndBackWithoutAFailedRequest() throws IOException, InterruptedException {
         String service = start();
         Map<String, String> founders = voters();
-        List<String> blocks = BLOCK.matcher(Files.readString(Programs.QUOIN.resolve("docs/spring-boot.md")))
+        List<String> blocks = BLOCK.matcher(Files.readString(Path.of("../../distribution/docs/spring-boot.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
