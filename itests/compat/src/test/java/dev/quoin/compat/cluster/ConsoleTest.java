@@ -57,7 +57,8 @@ class ConsoleTest {
                         .flags("--enable-console", "--enable-v2", "--bcrypt-cost=4", "--auth-token-ttl=3600"));
         // The browser's member is a process and a follower.
         member = cluster.member(0);
-        OwnProviders providers = new OwnProviders(Files.createDirectories(member.data().resolve("quoin.bundles")));
+        OwnProviders providers =
+                new OwnProviders(Files.createDirectories(member.data().resolve("quoin.bundles")));
         providers.wrapper();
         providers.replacement();
         cluster.member(1).embedded();
