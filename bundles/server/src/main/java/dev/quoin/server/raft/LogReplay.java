@@ -92,6 +92,6 @@ public final class LogReplay {
     }
 
     private static long bytes(Entry entry) {
-        return entry.size() + EntryBlocks.ENTRY_OVERHEAD_BYTES;
+        return (long) entry.size() + EntryBlocks.ENTRY_OVERHEAD_BYTES;
     }
 }
