@@ -185,7 +185,7 @@ final class Planner {
         } else if (entry.learner()) {
             return VoteRules.askForVote(view);
         }
-        return own.leads() && own.admits() ? VoteRules.removal(view).orElse(Step.SERVE) : Step.SERVE;
+        return own.leads() && own.admits() ? VoteRules.removal(view).orElse(new Step.Serve()) : new Step.Serve();
     }
 
     /** A voter may be gone for good if an empty member has its place, or if it is silent and not listed. */

@@ -41,7 +41,7 @@ final class Rounds {
     private Class<?> lastStep = Step.class;
     private volatile String lastFailure = "";
     private boolean settled;
-    private Step imposed = Step.SERVE;
+    private Step imposed = new Step.Serve();
 
     /** {@code decided} says that the member has caught up and has been judged since, and {@code problem} why it is not ready. */
     record Status(boolean decided, boolean serves, boolean apart, String problem, String warning) {}
@@ -66,7 +66,7 @@ final class Rounds {
     synchronized void caughtUp() {
         own.set(Fact.CAUGHT_UP, true);
         if (own.mode() == Mode.FLAGS) {
-            enforce(Step.SERVE, "");
+            enforce(new Step.Serve(), "");
         } else {
             // Leases must not expire on a member that may be apart.
             pipeline.guard().suspend(true);
@@ -89,7 +89,7 @@ final class Rounds {
         boolean isNew = step.getClass() != lastStep || own.has(Fact.CAUGHT_UP) != own.has(Fact.ASKED_SINCE_CAUGHT_UP);
         if (round.isDone() && (isDue || isNew)) {
             roundNanos = now;
-            settled &= step == Step.SERVE && view.own().admits() && isWhole(view);
+            settled &= step instanceof Step.Serve && view.own().admits() && isWhole(view);
             round = run(view)
                     .whenComplete((done, failure) -> lastFailure = failure == null ? "" : PeerSurvey.text(failure));
         }
@@ -155,7 +155,7 @@ final class Rounds {
 
     /** Lets the member serve and admit as far as a step allows. */
     private void enforce(Step planned, String warning) {
-        Step step = imposed == Step.SERVE ? planned : imposed;
+        Step step = imposed instanceof Step.Serve ? planned : imposed;
         if (step instanceof Step.Stop || step instanceof Step.Force || step instanceof Step.DropForce) {
             return;
         }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the {@link Planner} tells a member to do next. */
 sealed interface Step {
-    Step SERVE = new Serve();
 
     /** Returns why the member is not ready while this step is due, or the empty string. */
     default String problem() {

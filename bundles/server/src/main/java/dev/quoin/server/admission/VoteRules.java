@@ -29,7 +29,7 @@ final class VoteRules {
         String problem = view.has(Fact.WAS_READY) ? "" : "it is a learner, and waits for its promotion";
         Step step;
         if (view.mode() == Mode.LIST && isDenied(view, own)) {
-            step = Step.SERVE;
+            step = new Step.Serve();
         } else if (voters - absent.size() < Math.min(voters, (voters + 1) / 2 + 1)) {
             // The others must be a quorum without this member, which a single voter cannot be.
             step = Obstacle.VOTERS_ABSENT.with(Advice.describe(absent));
@@ -45,7 +45,7 @@ final class VoteRules {
                     ? askToJoin(view, view.states(Relation.SAME), problem)
                     : Obstacle.NO_MAJORITY.with();
         }
-        return step instanceof Step.Wait && view.has(Fact.WAS_READY) ? Step.SERVE : step;
+        return step instanceof Step.Wait && view.has(Fact.WAS_READY) ? new Step.Serve() : step;
     }
 
     /** Asks the leader, or else another of these members that admits others. */
@@ -116,7 +116,7 @@ final class VoteRules {
     private static Step promotion(View view, ClusterMember entry, PeerState learner) {
         List<ClusterMember> rivals = view.voters(rivals(view, learner)::contains);
         if (!entry.learner() || !learner.hasData() || !entry.name().equals(learner.name())) {
-            return Step.SERVE;
+            return new Step.Serve();
         } else if (!isListed(view, learner)) {
             return Obstacle.NO_MAJORITY.with();
         }

@@ -72,7 +72,7 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         changes.add(change);
     }
 
-    /** @param completed false if the change is only no longer watched, because this bundle stops */
+    /** Ends a change. {@code completed} is false if the change is only no longer watched, because this bundle stops. */
     public void end(ProviderChange change, boolean completed) {
         changes.remove(change);
         if (completed && !frameworkStops()) {

@@ -58,7 +58,7 @@ class PlannerTest {
     @Test
     void d4OnlyASingleVoterWithoutAListGivesWayToAnotherLeader() {
         m1.listing().with(Fact.OTHER_LEADER).mode = Mode.FLAGS;
-        assertThat(m1.next()).isEqualTo(Step.SERVE);
+        assertThat(m1.next()).isEqualTo(new Step.Serve());
         assertThat(m1.alone().next()).isInstanceOf(Step.SetAside.class);
     }
 
@@ -75,7 +75,7 @@ class PlannerTest {
     @Test
     void d6AListedMemberThatTheClusterHasRemovedJoinsAgainUnlessAQuorumCountsOnIt() {
         m1.removal = Removal.REPLACED;
-        assertThat(m3.next(m1)).isEqualTo(Step.SERVE);
+        assertThat(m3.next(m1)).isEqualTo(new Step.Serve());
         assertThat(m3.with(Fact.NO_QUORUM).next(m1)).isInstanceOf(Step.SetAside.class);
     }
 
@@ -147,7 +147,7 @@ class PlannerTest {
                         "'echo given-up > /var/m2/member/snap/departure' on m2");
         m1.apartFrom.add(m2.state());
         assertThat(m1.next()).isInstanceOf(Step.StandApart.class);
-        assertThat(m1.next(m2.empty())).isEqualTo(Step.SERVE);
+        assertThat(m1.next(m2.empty())).isEqualTo(new Step.Serve());
     }
 
     @Test
@@ -156,13 +156,13 @@ class PlannerTest {
                 .contains("by themselves")
                 .doesNotContain("given-up");
         m1.apartFrom.add(m2.state());
-        assertThat(m1.next()).isEqualTo(Step.SERVE);
+        assertThat(m1.next()).isEqualTo(new Step.Serve());
     }
 
     @Test
     void d11AForcedMemberGoesOnAdmitting() {
         assertThat(((Step.StandApart) m1.forced().next(m2.leaderless().at(11))).meanwhile())
-                .isEqualTo(Step.SERVE);
+                .isEqualTo(new Step.Serve());
         assertThat(((Step.StandApart) m1.at(11).next(new Node(2).forced().at(12))).meanwhile())
                 .isNull();
     }
@@ -170,7 +170,7 @@ class PlannerTest {
     @Test
     void d11AMemberWhoseLeaderHasAMajorityServesWhateverAThirdProcessSays() {
         m3.alone().clusterId = 8;
-        assertThat(m2.next(m1, m3)).isEqualTo(Step.SERVE);
+        assertThat(m2.next(m1, m3)).isEqualTo(new Step.Serve());
         assertThat(m2.next(m3)).isNotInstanceOf(Step.StandApart.class);
         assertThat(Advice.warning(m2.view(null, m1, m3))).isEqualTo("the data of m3 is of another cluster");
         m3.name = "m2";
@@ -180,7 +180,7 @@ class PlannerTest {
     @Test
     void d12AMinorityOfTheListAsksBeforeItServes() {
         m1.facts.clear();
-        assertThat(m1.next(m2)).isEqualTo(Step.SERVE);
+        assertThat(m1.next(m2)).isEqualTo(new Step.Serve());
         assertThat(obstacle(m1.alone().next())).isEqualTo(Obstacle.NOT_ASKED);
     }
 
@@ -215,7 +215,7 @@ class PlannerTest {
     @Test
     void d16ALearnerThatOnlyListsItselfIsReadyAndPrintsTheCommand() {
         addLearner();
-        assertThat(m4.next(m1.listing(1, 2, 3, 4), m2)).isEqualTo(Step.SERVE);
+        assertThat(m4.next(m1.listing(1, 2, 3, 4), m2)).isEqualTo(new Step.Serve());
         assertThat(Advice.warning(m4.view(null, m1, m2)))
                 .contains("'etcdctl --endpoints http://m1:2379,http://m2:2379 member promote " + Long.toHexString(id(4))
                         + "'");
@@ -226,7 +226,7 @@ class PlannerTest {
         addLearner();
         assertThat(obstacle(m4.next(m1.listing(1, 2, 3, 4), m2.listing(1, 2, 3, 4))))
                 .isEqualTo(Obstacle.VOTERS_ABSENT);
-        assertThat(m4.with(Fact.WAS_READY).next(m1, m2)).isEqualTo(Step.SERVE);
+        assertThat(m4.with(Fact.WAS_READY).next(m1, m2)).isEqualTo(new Step.Serve());
     }
 
     @Test
@@ -245,14 +245,14 @@ class PlannerTest {
     void d19ALeaderThatHasToGoRemovesTheOthersAndThenHandsOver() {
         Stream.of(m1, m2, m3).forEach(node -> node.listing(3));
         assertThat(((Step.Remove) m1.next(m2, m3)).member()).isEqualTo(voter(2));
-        assertThat(m2.next(m1, m3)).isEqualTo(Step.SERVE);
+        assertThat(m2.next(m1, m3)).isEqualTo(new Step.Serve());
         m1.members.remove(voter(2));
         assertThat(m1.next(m3)).isInstanceOf(Step.HandOver.class);
     }
 
     @Test
     void d20AHealthyMemberDoesNothing() {
-        assertThat(m1.next(m2, m3)).isEqualTo(Step.SERVE);
+        assertThat(m1.next(m2, m3)).isEqualTo(new Step.Serve());
         assertThat(Advice.warning(m1.view(null, m2, m3))).isEmpty();
     }
 }

@@ -62,12 +62,12 @@ class VoteRulesTest {
 
     @Test
     void v3RemovesNobodyUnlessTheOthersAreAQuorum() {
-        assertThat(m1.listing(1, 2).next(m3.listing(1, 2))).isEqualTo(Step.SERVE);
+        assertThat(m1.listing(1, 2).next(m3.listing(1, 2))).isEqualTo(new Step.Serve());
     }
 
     @Test
     void v3AVoterWithoutAListAgreesToNoRemoval() {
-        assertThat(m1.listing(1, 2).silentFor(3, 30).next(m2.listing())).isEqualTo(Step.SERVE);
+        assertThat(m1.listing(1, 2).silentFor(3, 30).next(m2.listing())).isEqualTo(new Step.Serve());
     }
 
     @Test
