@@ -128,15 +128,17 @@ final class QuoinUpgradeTest {
                 .findFirst()
                 .orElseThrow()
                 .split(",", -1)[0];
-        Await.until(
-                "the leadership's transfer",
-                () -> first.tryPrint(
-                                ROOT,
-                                "--endpoints=" + founders.get(1).endpoint() + ","
-                                        + founders.get(2).endpoint(),
-                                "move-leader",
-                                id.strip())
-                        .contains("Leadership transferred"));
+        Await.until("the leadership's transfer", () -> hasMovedLeader(id.strip()));
+    }
+
+    /** Only the leader takes the request. */
+    private boolean hasMovedLeader(String id) throws IOException {
+        for (Server member : cluster.members()) {
+            if (member.isAlive() && member.tryPrint(ROOT, "move-leader", id).contains("Leadership transferred")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the lines of {@code member list}. */
