@@ -242,7 +242,7 @@ final class LogOnDiskTest {
         BiConsumer<String, Object[]> change = (method, arguments) -> {
             for (int i = 0; i < arguments.length; i++) {
                 if (providers == Providers.EARLIER_RAFT && arguments[i] instanceof SnapshotSource source) {
-                    arguments[i] = (SnapshotSource) source::latest;
+                    arguments[i] = (SnapshotSource) () -> source.latest();
                 } else if (providers == Providers.ELSEWHERE && arguments[i] instanceof Path directory) {
                     arguments[i] = directory.resolve("elsewhere");
                 } else if (providers == Providers.ENCRYPTED && method.equals("save") && i == 1) {

@@ -29,7 +29,7 @@ final class Addresses {
             return Optional.empty();
         }
         List<ClusterMember> others =
-                source.members().stream().filter(other -> other != entry).toList();
+                source.members().stream().filter(other -> other.id() != entry.id()).toList();
         List<ClusterMember> holders = others.stream()
                 .filter(other -> !Collections.disjoint(other.peerUrls(), advertised))
                 .toList();

@@ -36,7 +36,8 @@ final class Planner {
         for (PeerState other : view.states(each -> each.hasData() && each.clusterId() == own.clusterId())) {
             if (!view.has(Fact.JUST_RESTORED) || view.relation(other) == Relation.COPY) {
                 continue;
-            } else if (other.hasSeenRunning(own.id()) && own.forkFrom(other) == null) {
+            }
+            if (other.hasSeenRunning(own.id()) && own.forkFrom(other) == null) {
                 return setAside("the cluster of " + other.name() + " began with the snapshot that was restored here");
             } else if (other.hasSeenRunning(own.id()) || Histories.haveParted(own, other)) {
                 return Optional.of(new Step.Refuse(Advice.secondRestore(own, other)));

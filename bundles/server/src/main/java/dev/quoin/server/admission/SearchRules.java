@@ -115,7 +115,7 @@ final class SearchRules {
     }
 
     private static List<PeerState> historyOf(View view, PeerState one) {
-        return view.states(other -> other == one || (other.hasData() && !Histories.haveParted(one, other)));
+        return view.states(other -> other.equals(one) || (other.hasData() && !Histories.haveParted(one, other)));
     }
 
     private static boolean hasMajority(View view, PeerState one) {

@@ -108,6 +108,7 @@ record Bindings(Registrations registrations, ServiceComponentRuntime runtime) {
     }
 
     /** The disk's providers are the lowest, as all others may use them, and the member is the highest. */
+    @SuppressWarnings("EnumOrdinal") // CoreService lists the disk first
     private long height(Bundle bundle, ComponentDescriptionDTO component) {
         if (bundle.equals(registrations.context().getBundle())) {
             return Long.MAX_VALUE;

@@ -18,7 +18,11 @@ public final class SnapshotRule {
 
     private SnapshotRule() {}
 
-    /** @param treeBytes the size of the v2 tree with its history, which each snapshot writes anew */
+    /**
+     * Returns how many bytes of entries lie between two snapshots.
+     *
+     * @param treeBytes the size of the v2 tree with its history, which each snapshot writes anew
+     */
     public static long intervalBytes(long storeBytes, long treeBytes) {
         long wanted = Math.max(storeBytes / STORE_TO_LOG, TREE_TO_LOG * treeBytes);
         return Math.min(INTERVAL_BYTES_MAX, Math.max(INTERVAL_BYTES_MIN, wanted));
