@@ -15,6 +15,7 @@ import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.launcher.framework.NamedService;
+import dev.quoin.launcher.process.ClientDrain;
 import dev.quoin.launcher.process.ServerFramework;
 import dev.quoin.launcher.process.WritableDirectories;
 import dev.quoin.lib.log.EtcdLog;
@@ -304,13 +305,16 @@ public final class InProcessMember implements AutoCloseable {
     }
 
     /**
-     * Stops the framework in order, and waits until it has stopped.
+     * Lets the clients' requests in flight finish, stops the framework in order, and waits until it has stopped.
      *
      * @throws IllegalStateException if a bundle does not stop
      */
     @Override
     public void close() throws IOException {
         try {
+            if (!framework.failure().isDone() && !framework.retirement().isDone()) {
+                ClientDrain.await(framework, plan.log());
+            }
             if (!framework.stop()) {
                 throw new IllegalStateException(
                         "the member's bundles did not stop in time; a thread dump shows which one is blocked");

@@ -1,6 +1,5 @@
 package dev.quoin.launcher.process;
 
-import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
@@ -8,10 +7,8 @@ import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ConfigurationWatcher;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.MemberBundles;
-import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Settings;
-import java.io.Flushable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 
 /**
@@ -210,24 +206,6 @@ public final class ServerProcess {
                 .findFirst();
     }
 
-    /** As in etcd, the requests in flight finish while the member still serves. */
-    private void drainClients() {
-        try {
-            BundleContext context = framework.context();
-            Object endpoint = context == null
-                    ? null
-                    : NamedService.find(
-                                    context, Flushable.class.getName(), "(quoin.role=" + ServiceRoles.PORTS_OPEN + ")")
-                            .map(context::getService)
-                            .orElse(null);
-            if (endpoint instanceof Flushable ports) {
-                ports.flush();
-            }
-        } catch (IOException | IllegalStateException e) {
-            log.write(LogLevel.WARN, "cannot wait for the client requests in flight", "error", e.toString());
-        }
-    }
-
     private void end() {
         ending = true;
         if (!ended && status == 0) {
@@ -242,7 +220,7 @@ public final class ServerProcess {
                         caller.orElseThrow());
             } else {
                 log.write(LogLevel.INFO, "received signal; shutting down");
-                drainClients();
+                ClientDrain.await(framework, log);
             }
         }
         try {

@@ -149,8 +149,8 @@ public final class EmbeddedMember implements AutoCloseable {
     }
 
     /**
-     * Closes the client, transfers leadership if the member leads, and stops the member. It blocks uninterruptibly until the
-     * member's ports, files and threads are released. The data directory stays. It may be called more than once.
+     * Closes the client, lets other clients' requests in flight finish, transfers leadership if the member leads, and stops the member.
+     * It blocks uninterruptibly until the member's ports, files and threads are released. The data directory stays. It may be called more than once.
      *
      * @throws MemberException if a bundle does not stop
      */

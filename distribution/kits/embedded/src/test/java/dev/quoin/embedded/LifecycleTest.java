@@ -4,9 +4,11 @@ import static dev.quoin.embedded.Host.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.client.Client;
 import dev.quoin.client.ClientTls;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.TestJar;
+import dev.quoin.itests.support.Writers;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import java.io.IOException;
@@ -16,9 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Provider;
 import java.security.Security;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -86,6 +90,41 @@ class LifecycleTest {
             assertThat(await(restarted.failure()).isRemoved()).isTrue();
         } finally {
             members.forEach(EmbeddedMember::close);
+        }
+    }
+
+    @Test
+    void closeAnswersTheWritesThatOtherClientsHaveInFlight() throws Exception {
+        MemberBuilder builder = host.smallMember("a").clientUrls(Host.freeUrl());
+        Writers<String> writers;
+        try (EmbeddedMember member = builder.start()) {
+            await(member.ready());
+            try (Client remote = Client.builder()
+                    .endpoints(member.clientUrls())
+                    .failoverTimeout(Duration.ofSeconds(1))
+                    .build()) {
+                writers = new Writers<>("k", 32, Duration.ZERO, (writer, key) -> put(remote, key));
+                try (writers) {
+                    writers.awaitMore(200);
+                    member.close();
+                    writers.finish();
+                }
+            }
+        }
+        assertThat(writers.refusals()).noneMatch(refusal -> refusal.contains("server stopped"));
+        try (EmbeddedMember restarted = builder.start()) {
+            await(restarted.ready());
+            long revision = await(restarted.client().put("end", "")).getHeader().getRevision();
+            assertThat(writers.acknowledged()).hasSize(Math.toIntExact(revision - 2));
+        }
+    }
+
+    private static String put(Client client, String key) throws IOException {
+        try {
+            client.put(key, "v").join();
+            return "v";
+        } catch (CompletionException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
