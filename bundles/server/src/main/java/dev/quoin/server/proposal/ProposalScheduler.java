@@ -43,7 +43,8 @@ final class ProposalScheduler {
 
     /** Proposes a client's request, now or when this member can take it. */
     void submit(long id, Pending waiting, byte[] data) {
-        long due = loop.committed() - APPLY_LAG_MAX;
+        // An entry stays on the heap until it is applied, also after its request has timed out.
+        long due = Math.max(loop.committed() - APPLY_LAG_MAX, loop.roomAfter(data.length));
         // The member is not ready until its attributes are published, so that entry is never delayed.
         if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
             propose(id, data);

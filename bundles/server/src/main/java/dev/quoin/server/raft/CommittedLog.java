@@ -142,6 +142,12 @@ public final class CommittedLog {
         return Math.min(settled, Math.max(last, blocks.floor()));
     }
 
+    /** The index after which the committed entries have about this size, or 0 if all of them together are smaller. */
+    synchronized long lastBefore(long bytes) {
+        long last = blocks.endLeaving(bytes);
+        return last > blocks.floor() ? last : 0;
+    }
+
     /** About how many bytes the entries after one index and up to another have. */
     synchronized long bytesBetween(long after, long upTo) {
         return blocks.bytesBetween(after, upTo);

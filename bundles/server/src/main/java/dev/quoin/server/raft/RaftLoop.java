@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftLoop {
 
-    /** Large proposals of followers wait while the entries that are not applied yet exceed this size. */
+    /** Large proposals wait while the entries that are not applied yet exceed this size. */
     private static final long UNAPPLIED_BYTES_MAX = MemberJvm.heapBytes() / 6;
 
     private final Raft raft;
@@ -200,6 +200,13 @@ public final class RaftLoop {
     /** The entries that have left the heap. */
     public WalSource source() {
         return source;
+    }
+
+    /** The index that must be applied before the heap has room for a proposal of this size. Any thread. */
+    public long roomAfter(int proposalBytes) {
+        return proposalBytes > ForwardedProposals.SMALL_ENTRY_BYTES
+                ? source.log().lastBefore(UNAPPLIED_BYTES_MAX)
+                : 0;
     }
 
     private boolean hasRoom() {

@@ -3,8 +3,12 @@ package dev.quoin.server.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.EntryType;
+import dev.quoin.api.raft.Ready;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.env.fixture.ManualClock;
@@ -29,6 +33,7 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,6 +191,27 @@ class ProposalsTest {
         assertThat(answer.failure()).isEqualTo(EtcdError.TOO_MANY_REQUESTS.text());
         applied.reached(1);
         assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void letsLargeRequestsWaitWhileUnappliedEntriesFillTheirShareOfTheHeap() throws Exception {
+        byte[] data = new byte[(int) (MemberJvm.heapBytes() / 6 / 100)];
+        List<Entry> entries = LongStream.rangeClosed(1, 101)
+                .mapToObj(index -> new Entry(EntryType.NORMAL, 1, index, data))
+                .toList();
+        scripted.raft.says(new Ready(null, null, List.of(), List.of(), null, entries, List.of(), List.of(), false));
+        scripted.settle();
+        scripted.settle();
+        Proposing proposing = new Proposing(scripted, members.membership, clock, meters);
+        for (int size : List.of(2_000, 10)) {
+            PutRequest.Builder put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[size]));
+            proposing.proposals.propose(InternalRaftRequest.newBuilder().setPut(put), outcome -> {});
+        }
+        assertThat(scripted.proposed())
+                .map(entry -> entry.getPut().getValue().size())
+                .containsExactly(10);
+        proposing.applied.reached(10);
+        assertThat(scripted.proposed()).hasSize(2);
     }
 
     @Test
