@@ -167,18 +167,19 @@ public final class Promotions {
     }
 
     /**
-     * Whether a learner has nine tenths of the leader's entries, as etcd demands, and gets the others without a snapshot.
-     * After a long history, nine tenths may end far before the first entry that the leader has.
+     * Whether a learner has nine tenths of the leader's entries, as etcd demands, and lacks only the newest ones and those
+     * in flight. After a long history the last tenth may be gigabytes, and writes may have to wait for a new voter.
      *
-     * @param firstIndex the first entry in the leader's memory. Earlier ones may be on its disk, which shows only in
-     *     that the learner is taking them.
+     * @param firstIndex the first entry in the leader's memory
      */
     private static boolean follows(Status.Progress learner, long leaderMatch, long firstIndex) {
         if (learner.match() < leaderMatch * READY || learner.state() == Status.ProgressState.SNAPSHOT) {
             return false;
         }
         return learner.match() + 1 >= firstIndex
-                || (learner.state() == Status.ProgressState.REPLICATE && learner.recentActive());
+                || (learner.state() == Status.ProgressState.REPLICATE
+                        && learner.recentActive()
+                        && learner.next() >= firstIndex);
     }
 
     private void propose(long id, Consumer<@Nullable MemberException> done) {

@@ -201,20 +201,22 @@ class ClusterServiceTest {
     /** The leader has the entries from 9,901 to 10,000 in memory. */
     @ParameterizedTest
     @CsvSource({
-        "it is up to date,                      REPLICATE, 10000, true,  true",
-        "it has not answered since a quorum check, REPLICATE, 9950, false, true",
-        "a message to it was dropped,           PROBE,     9900,  true,  true",
-        "it takes entries from the disk,        REPLICATE, 9500,  true,  true",
-        "it receives a snapshot,                SNAPSHOT,  9950,  true,  false",
-        "it waits for another snapshot,         PROBE,     9899,  true,  false",
-        "it hangs and has been left behind,     REPLICATE, 9500,  false, false",
+        "it is up to date,                      REPLICATE, 10000, 10001, true,  true",
+        "it has not answered since a quorum check, REPLICATE, 9950, 9951, false, true",
+        "a message to it was dropped,           PROBE,     9900,  9901,  true,  true",
+        "all older entries are in flight,       REPLICATE, 9500,  9901,  true,  true",
+        "it still gets entries from the disk,   REPLICATE, 9500,  9900,  true,  false",
+        "it receives a snapshot,                SNAPSHOT,  9950,  9951,  true,  false",
+        "it waits for another snapshot,         PROBE,     9899,  9900,  true,  false",
+        "it hangs and has been left behind,     REPLICATE, 9500,  9901,  false, false",
     })
     void promotesOnlyALearnerThatFollowsTheLog(
-            String what, ProgressState state, long match, boolean active, boolean promoted) throws Exception {
+            String what, ProgressState state, long match, long next, boolean active, boolean promoted)
+            throws Exception {
         scripted.leads(ScriptedLoop.ID);
         Map<Long, Progress> progress = Map.of(
                 1L, new Progress(ProgressState.REPLICATE, 10_000, 10_001, 0, true, false, 0, false),
-                4L, new Progress(state, match, match + 1, 0, active, false, 0, true));
+                4L, new Progress(state, match, next, 0, active, false, 0, true));
         scripted.raft.status = new Status(
                 1, HardState.EMPTY, scripted.raft.state, 10_000, 10_000, 9_901, 0, scripted.raft.confState(), progress);
         RecordedReply<MemberPromoteResponse> answer = promote(4);
