@@ -32,7 +32,8 @@ record CheckpointSaver(
             return false;
         }
         try {
-            checkpoints.write(index, pinned);
+            // The WAL grows meanwhile, and none of it can be released.
+            checkpoints.write(index, pinned, left -> required || freeSpace.getAsLong() - left >= SPARE_BYTES / 2);
             checkpoints.deleteBefore(index);
         } catch (IOException | RuntimeException e) {
             if (required) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,6 +121,11 @@ public final class Checkpoints {
 
     /** Writes a checkpoint of a pinned state and makes it durable. */
     public void write(long index, BackendSnapshot pinned) throws IOException {
+        write(index, pinned, bytes -> true);
+    }
+
+    /** @param fits is asked repeatedly whether the disk can spare the bytes that are left; if not, the write fails */
+    void write(long index, BackendSnapshot pinned, LongPredicate fits) throws IOException {
         Path file = directory.checkpoint(index);
         Path temporary = unfinished(index);
         synchronized (this) {
@@ -128,7 +134,7 @@ public final class Checkpoints {
         disk.delete(temporary);
         var image = images.prepare(pinned);
         try (DiskFile target = disk.create(temporary)) {
-            var channel = new DigestChannel(throttled(target, pinned));
+            var channel = new DigestChannel(throttled(target, pinned, fits));
             image.writeTo(channel, bytes -> written = new Written(bytes, image.size()));
             channel.finish();
             target.sync();
@@ -185,7 +191,8 @@ public final class Checkpoints {
     }
 
     /** Appends to a file at the store's copy rate, and syncs in pieces. */
-    private WritableByteChannel throttled(DiskFile file, BackendSnapshot source) throws IOException {
+    private WritableByteChannel throttled(DiskFile file, BackendSnapshot source, LongPredicate fits)
+            throws IOException {
         WritableByteChannel end = file.appender();
         return new WritableByteChannel() {
             private long unsynced;
@@ -200,6 +207,10 @@ public final class Checkpoints {
                 if (unsynced >= UNSYNCED_BYTES_MAX) {
                     file.sync();
                     unsynced = 0;
+                    Written progress = written;
+                    if (!fits.test(progress.bytesTotal() - progress.bytes())) {
+                        throw new IOException("new writes need the disk space");
+                    }
                 }
                 source.throttle(count);
                 return count;

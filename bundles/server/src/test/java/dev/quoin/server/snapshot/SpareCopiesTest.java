@@ -3,19 +3,28 @@ package dev.quoin.server.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.peer.SnapshotSink;
+import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.env.fixture.Pairs;
+import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.FreeSpace;
+import dev.quoin.server.fixture.ForgetfulLog;
 import dev.quoin.server.fixture.MapStore;
+import dev.quoin.server.raft.DiskStall;
+import dev.quoin.server.raft.LogWriter;
 import dev.quoin.snapshot.BboltImages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SpareCopiesTest {
 
@@ -29,6 +38,11 @@ class SpareCopiesTest {
             DiskFile created = super.create(file);
             afterCreation.run();
             return created;
+        }
+
+        @Override
+        public long usableBytes(Path path) {
+            return free;
         }
     };
     private final Checkpoints checkpoints = new Checkpoints(HERE, disk, new BboltImages(disk));
@@ -76,6 +90,28 @@ class SpareCopiesTest {
         afterCreation = () -> {};
         checkpoints.write(9, new Pairs());
         assertThat(checkpoints.indexes()).containsExactly(9L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, false, 8", "60, false, 7", "60, true, 8"})
+    void oneThatIsBeingWrittenGoesWhenNewWritesNeedItsRoom(long freeMib, boolean required, long kept)
+            throws IOException {
+        Pairs pairs = new Pairs();
+        pairs.of(Bucket.KEY).put(new byte[] {1}, new byte[6 * MIB]);
+        LogWriter log = new LogWriter(
+                new ForgetfulLog(),
+                snapshot -> {},
+                new DiskStall(new SystemClock(), 1_000),
+                false,
+                new ThreadExecutors());
+        CheckpointSaver saver = new CheckpointSaver(
+                checkpoints, new CheckpointRule(() -> store, () -> 0, 0), () -> store, log, new FreeSpace(disk, HERE));
+        disk.createDirectories(HERE.wal());
+        free = 200 * MIB;
+        afterCreation = () -> free = freeMib * MIB;
+        saver.trySave(8, pairs, required);
+        assertThat(checkpoints.indexes()).containsExactly(kept);
+        assertThat(disk.list(HERE.snap())).hasSize(1);
     }
 
     @Test
