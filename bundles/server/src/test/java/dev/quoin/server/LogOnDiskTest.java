@@ -92,18 +92,20 @@ final class LogOnDiskTest {
     }
 
     @Test
-    void writesAndSnapshotsGoOnWhileACheckpointIsWritten() throws Exception {
+    void writesAndSnapshotsGoOnWhileACheckpointIsWrittenAndDoNotHideItsFailure() throws Exception {
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         WiredMember alone = start("a", "a=http://a:1", new CrashableDisk(), own -> {
             DatabaseImages images = wrap(DatabaseImages.class, own.images(), (method, arguments) -> {
                 begun.complete(true);
                 mayEnd.join();
+                throw new IllegalStateException("injected");
             });
             return copy(own, own.rafts(), own.logs(), own.logReaders(), images);
         });
         try {
             alone.ready.get(60, TimeUnit.SECONDS);
+            ((MapStore) alone.member.state().store()).pretendNotDurable();
             alone.member.loop().betweenApplies(alone.member.consensus().snapshots()::cutLog);
             alone.putAndWait("k", "v");
             begun.get(60, TimeUnit.SECONDS);
@@ -116,6 +118,7 @@ final class LogOnDiskTest {
         } finally {
             mayEnd.complete(true);
         }
+        assertThat(alone.fatal.get(20, TimeUnit.SECONDS)).hasMessage("injected");
     }
 
     @Test

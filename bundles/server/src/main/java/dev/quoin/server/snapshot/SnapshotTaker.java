@@ -171,8 +171,7 @@ public final class SnapshotTaker implements AutoCloseable {
 
     /** Stops the member, unless a newer snapshot from the leader has replaced the store that was being read. */
     private void saveFailed(SnapshotMetadata snapshot, Throwable e) {
-        Snapshot newest = latest();
-        if (newest != null && newest.index() > snapshot.index()) {
+        if (writer.logCompleteFrom() > snapshot.index()) {
             LOG.atWarn().setCause(e).log("abandoned a local snapshot: the leader sent a newer one");
         } else {
             failed.accept(e);
