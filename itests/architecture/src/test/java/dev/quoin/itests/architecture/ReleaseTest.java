@@ -67,7 +67,8 @@ final class ReleaseTest {
      * of the package, it imports up to the next minor version.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b"})
+    @ValueSource(
+            strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
     void theImportRangesOfEarlierBundlesMatchAnExport(String release) throws IOException {
         List<String> now = new ArrayList<>();
         for (String folder : List.of("api", "rpc", "client")) {
@@ -100,7 +101,8 @@ final class ReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b"})
+    @ValueSource(
+            strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
     void flagsAndFeaturesKeepTheirNames(String release) throws IOException {
         assertThat(names(
                         "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",

@@ -41,7 +41,7 @@ final class BndRunTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b"})
+    @ValueSource(strings = {"009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
     void theExampleOfAReleaseStillRuns(String commit) throws Exception {
         run(new ReleasedSources(commit, directory).example("bndrun"));
     }

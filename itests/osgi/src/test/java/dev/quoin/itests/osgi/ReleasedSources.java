@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class ReleasedSources {
     static final List<String> COMMITS =
-            List.of("4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b");
+            List.of("4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74");
 
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern GUIDE_FILE = Pattern.compile("(?ms)^\\*\\*([\\w./-]+)\\*\\*\\s+```\\w*\\n(.*?)^```$");
