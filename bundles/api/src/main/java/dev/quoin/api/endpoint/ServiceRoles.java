@@ -53,10 +53,7 @@ public final class ServiceRoles {
     /** Marks {@link ProxyReady} when it is registered as a {@code Runnable}. */
     public static final String PROXY_READY = "proxy-ready";
 
-    /**
-     * {@code io.grpc.Channel}, and {@code dev.quoin.client.Client}: calls this process's member. The channel is registered
-     * while the member serves, and the client from the time when it first serves.
-     */
+    /** {@code io.grpc.Channel}, and {@code dev.quoin.client.Client}: calls this process's member while it serves. */
     public static final String MEMBER = "member";
 
     /** {@code dev.quoin.client.Client}, from a configuration: calls the members of any cluster. */

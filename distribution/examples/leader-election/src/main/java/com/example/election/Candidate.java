@@ -9,7 +9,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
-/** Campaigns once the member of this framework serves, and registers {@link Leadership} while it leads. */
+/** Campaigns while the member of this framework serves, and registers {@link Leadership} while it leads. */
 @Component(
         service = {},
         immediate = true)

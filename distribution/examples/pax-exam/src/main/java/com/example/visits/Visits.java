@@ -6,7 +6,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Counts visits to pages. It is active once the member in its framework serves. */
+/** Counts visits to pages. It is active while the member in its framework serves. */
 @Component(service = Visits.class)
 public final class Visits {
     private final Client client;

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.ServiceReference;
 
 /** The services {@code Client} and {@code Logins} beside a member. Their classes are the framework's, so calls go by reflection. */
@@ -37,10 +38,39 @@ final class ClientServiceTest {
     private final int port = Ports.free();
 
     @Test
-    void theClientAndItsWatchOutliveV3AndTheCore() throws Exception {
-        List<String> changes = new CopyOnWriteArrayList<>();
+    void theClientOutlivesV3AndGoesWhileItsMemberStillAnswers() throws Exception {
         try (QuoinFramework framework = start()) {
             Object client = service(framework, CLIENT);
+            framework.stop("v3");
+            Object early = call(client, "put", "early", "");
+            framework.start("v3");
+            assertThat(result(early).toString()).as("it is applied once").contains("revision: 2\n");
+            assertThat(service(framework, CLIENT)).isSameAs(client);
+
+            List<Object> lastWrites = new CopyOnWriteArrayList<>();
+            AllServiceListener user = event -> lastWrites.add(putOrFailure(client));
+            framework.context().addServiceListener(user, "(objectClass=" + CLIENT + ")");
+            framework.stop("wal");
+            framework.context().removeServiceListener(user);
+            assertThat(lastWrites).singleElement().asString().contains("revision: 3\n");
+            assertThat(framework.context().getAllServiceReferences(CLIENT, null))
+                    .isNull();
+
+            framework.start("wal");
+            assertThat(service(framework, CLIENT)).isNotSameAs(client);
+            framework.stop("v3");
+            framework.stop("wal");
+            assertThat(framework.context().getAllServiceReferences(CLIENT, null))
+                    .isNull();
+        }
+    }
+
+    @Test
+    void aUsersClientAndItsWatchOutliveV3AndTheCore() throws Exception {
+        List<String> changes = new CopyOnWriteArrayList<>();
+        try (QuoinFramework framework = start();
+                AutoCloseable client = (AutoCloseable) call(service(framework, LOGINS), "withCertificate", "")) {
+            Object logins = service(framework, LOGINS);
             Class<?> keys = framework.bundle("client").loadClass("dev.quoin.client.Keys");
             Object prefix = keys.getMethod("of", String.class).invoke(null, "key/");
             Object watch = keys.getMethod(
@@ -63,7 +93,7 @@ final class ClientServiceTest {
             }
             Await.until("the watch has resumed", () -> changes.toString().contains("key/wal"));
             assertThat(changes.toString()).containsSubsequence("key/early", "key/v3", "key/wal");
-            assertThat(service(framework, CLIENT)).isSameAs(client);
+            assertThat(service(framework, LOGINS)).isSameAs(logins);
             assertThat(framework.failures()).isEmpty();
         }
     }
