@@ -19,6 +19,7 @@ import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.Deadlines;
+import dev.quoin.operations.work.LateProviders;
 import dev.quoin.operations.work.Launcher;
 import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.MemberHold;
@@ -89,6 +90,7 @@ final class OperationsWiring implements AutoCloseable {
 
     private final ServiceRegistration<ResolverHookFactory> hook;
     private final ServiceRegistration<?> failures;
+    private final ServiceRegistration<?> lateProviders;
 
     OperationsWiring(
             BundleContext context,
@@ -182,6 +184,7 @@ final class OperationsWiring implements AutoCloseable {
         };
         failures = context.registerService(
                 Consumer.class.getName(), failed, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ENDS)));
+        lateProviders = new LateProviders(context, readiness, deployment, startStop, questions::later).register();
     }
 
     private boolean hasThirdPartyEngine() {
@@ -315,6 +318,7 @@ final class OperationsWiring implements AutoCloseable {
         context.removeServiceListener(componentListener);
         hook.unregister();
         failures.unregister();
+        lateProviders.unregister();
         thread.close();
         socket.close();
         pages.hide();

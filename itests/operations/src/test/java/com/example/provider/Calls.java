@@ -59,6 +59,8 @@ public class Calls {
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             if (fault.equals("elsewhere") && arguments[i] instanceof Path path) {
                 arguments[i] = path.resolveSibling("elsewhere");
+            } else if (fault.equals("outside") && arguments[i] instanceof Path path) {
+                arguments[i] = path.getParent().resolveSibling("outside");
             } else if (fault.equals("scrambles") && arguments[i] instanceof List<?> entries) {
                 arguments[i] = scramble(entries);
             }

@@ -34,6 +34,10 @@ public final class OpenDeployment {
         }
     }
 
+    synchronized boolean installs(String bundle) {
+        return newBundles.contains(bundle);
+    }
+
     synchronized boolean returnsTo(Path jar) {
         return earlierJars.contains(jar);
     }

@@ -25,6 +25,7 @@ public final class Readiness {
     private final BooleanSupplier quorum;
     private @Nullable Object ready;
     private @Nullable String failure;
+    private boolean served;
 
     /**
      * @param waitingFor supplies what a starting member waits for, else the empty string
@@ -38,6 +39,7 @@ public final class Readiness {
     /** Called when the member's {@code Ready} service is registered. */
     public synchronized void bind(Object service) {
         ready = service;
+        served = true;
         failure = null;
     }
 
@@ -55,6 +57,10 @@ public final class Readiness {
 
     public synchronized boolean isReady() {
         return ready != null;
+    }
+
+    synchronized boolean hasServed() {
+        return served;
     }
 
     /** The member's fatal error; empty if there was none, or the member has served since. */

@@ -76,7 +76,7 @@ public final class ObsoleteData {
     }
 
     /** The file that demands the move goes with the last step, so that a crash repeats the rest. */
-    private void move(Path kept) throws IOException {
+    private void move(Path kept) throws IOException, BootException {
         Disk disk = dependencies.disk();
         DataDirectory directory = options.directory();
         Path member = directory.root().resolve(DataDirectory.MEMBER);
@@ -98,6 +98,15 @@ public final class ObsoleteData {
             disk.syncDirectory(directory.wal());
         }
         disk.rename(member, kept);
+        // The member would otherwise start from the old log, without its snapshots and its store.
+        boolean logStays = dependencies.logs().exists(directory.wal());
+        if (logStays) {
+            disk.rename(kept, member);
+        }
         disk.syncDirectory(directory.root());
+        if (logStays) {
+            throw new BootException("cannot set the data aside, because the provider of the WAL keeps the log of "
+                    + directory.wal() + " in files of its own; move them away, and start the member again");
+        }
     }
 }

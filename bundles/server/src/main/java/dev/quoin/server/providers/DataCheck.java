@@ -83,7 +83,8 @@ public record DataCheck(
                 : directory.root() + " was written through "
                         + writers.stream().map(ThirdParty::bundle).distinct().collect(Collectors.joining(", "))
                         + ", and this tool has only Quoin's own providers: " + problem
-                        + ". Nothing was changed; start the member, and use etcdctl";
+                        + ". Nothing was changed. Use etcdctl on the running member, or replace the member if its data is"
+                        + " damaged";
     }
 
     /** Returns whether the directory has a log in etcd's format, whatever the providers say. */

@@ -146,6 +146,40 @@ final class ProvidersTest {
     }
 
     @Test
+    void aBadProviderThatArrivesWithItsConfigurationIsStopped() throws IOException {
+        Path etc = Files.createDirectories(directory.resolve("etc"));
+        member = Members.alone(directory.resolve("data")).variable("QUOIN_CONFIG_DIR", etc.toString());
+        start();
+        assertThat(install(wrappers.configured(NAME, WAL).text("fault", "loses")))
+                .contains("waits for the configuration");
+        Files.writeString(etc.resolve(NAME + ".cfg"), "key = value\n");
+        Await.until("the rollback", () -> member.log().contains("stopping the bundle " + NAME));
+        member.awaitReady();
+        assertChain();
+        assertThat(member.quoin("bundles")).containsPattern(NAME + " .* stopped");
+    }
+
+    @Test
+    void dataIsNotSetAsideWhileItsLogStaysElsewhere() throws IOException {
+        Path bundles = Files.createDirectories(member.data().resolve("quoin.bundles"));
+        Files.copy(wrappers.jar(NAME, WAL, "outside"), bundles.resolve(NAME + ".jar"));
+        start();
+        member.stop();
+        Files.writeString(member.data().resolve("member/snap/departure"), "given-up\n");
+        Map<Path, Integer> files = files();
+        member.commandLine(List.of(
+                        "--data-dir=" + member.data(),
+                        "--listen-client-urls=" + member.endpoint(),
+                        "--advertise-client-urls=" + member.endpoint(),
+                        "--listen-peer-urls=" + member.peerUrl(),
+                        "--members=default=" + member.peerUrl()))
+                .launch();
+        assertThat(member.awaitExit()).isNotZero();
+        assertThat(member.log()).contains("cannot set the data aside");
+        assertThat(files()).isEqualTo(files);
+    }
+
+    @Test
     void aProviderThatHangsIsRolledBack() throws IOException {
         start();
         assertThat(fails(
@@ -175,6 +209,7 @@ final class ProvidersTest {
         for (String[] command : List.of(
                 new String[] {"defrag", data},
                 new String[] {"write-back", data},
+                new String[] {"rebuild", data, "--endpoints=" + member.endpoint()},
                 new String[] {"migrate", data, "--target-version=3.6"},
                 new String[] {"backup", data, "--backup-dir=" + directory.resolve("backup")})) {
             Output output = Etcdutl.run(command);

@@ -97,6 +97,13 @@ final class Wrappers {
                 .text("fault", "");
     }
 
+    /** Packs a component that runs only with a configuration of its name. */
+    TestJar configured(String name, CoreService service) throws IOException {
+        String component = COMPONENT.formatted(name, false, PACKAGE, service, 100, service.type());
+        return bundle(name, service, 100, false)
+                .text("wrapper.xml", component.replace(" immediate=", " configuration-policy=\"require\" immediate="));
+    }
+
     Path write(TestJar jar) throws IOException {
         return jar.write(Files.createTempFile(directory, "wrapper", ".jar"));
     }

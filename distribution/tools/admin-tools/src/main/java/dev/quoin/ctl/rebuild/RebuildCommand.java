@@ -64,7 +64,7 @@ public final class RebuildCommand implements Callable<Integer> {
     public Integer call() throws IOException, CommandException {
         PrintWriter out = spec.commandLine().getOut();
         try {
-            out.println(new Rebuild(directories.member(), options(), out::println).run());
+            out.println(new Rebuild(directories.member().requireReadable(), options(), out::println).run());
             return 0;
         } catch (StatusRuntimeException e) {
             throw new CommandException("a member returned an error: " + Refusal.text(e), e);
