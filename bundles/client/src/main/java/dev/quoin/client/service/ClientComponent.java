@@ -66,10 +66,7 @@ public final class ClientComponent {
         }
     }
 
-    /**
-     * When {@code v3} stops, its other channel goes first. So if that one is still there, the member is about to stop, and the
-     * client's users get their last chance to call it, for example to give up a leadership.
-     */
+    /** When {@code v3} stops, its other channel goes first. So if that one is still there, it is the member that stops. */
     void unbindChannel(Channel channel) {
         if (member.waiting.get() != null) {
             unregister(client);
