@@ -62,15 +62,32 @@ class TwoHistoriesScenariosTest extends ListScenarios {
             assertThat(OperatedCopies.serves(copy(0)))
                     .as("while the other history is only silent")
                     .isFalse();
-            try (DiskFile departure = copy(0).disk().create(Path.of("/data/member/snap/departure"))) {
-                departure.write(ByteBuffer.wrap("given-up\n".getBytes(UTF_8)), 0);
-            }
-            copy(0).crash(Crash.KEEP_UNSYNCED, 100);
+            giveUp(copy(0));
         }
         assertAllHaveTheData();
         assertThat(copy(0).disk().exists(Path.of("/data/member.given-up-1/wal")))
                 .isEqualTo(bothWrite);
         assertThat(first().holds("second")).isTrue();
+    }
+
+    private static void giveUp(Machine machine) throws IOException {
+        try (DiskFile departure = machine.disk().create(Path.of("/data/member/snap/departure"))) {
+            departure.write(ByteBuffer.wrap("given-up\n".getBytes(UTF_8)), 0);
+        }
+        machine.crash(Crash.KEEP_UNSYNCED, 100);
+    }
+
+    /** Each side of two histories prints the command that gives up its own data. */
+    @Test
+    void membersThatHaveAllGivenUpTheirDataFoundNoEmptyCluster() throws IOException {
+        start(2, Map.of());
+        world.invariants().suspend();
+        giveUp(copy(0));
+        giveUp(copy(1));
+        copies.pass(MINUTE);
+
+        assertThat(copies.machines()).noneMatch(OperatedCopies::serves);
+        assertThat(copy(0).search().waitingFor()).contains("/data/member.given-up-");
     }
 
     @Test

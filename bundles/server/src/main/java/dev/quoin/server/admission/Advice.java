@@ -33,6 +33,13 @@ final class Advice {
                                     + etcdctl(view, "promote", own.id())
                             : "this member serves without a vote until you stop " + describe(namesakes));
         }
+        for (ClusterMember learner :
+                own.self().learner() ? List.<ClusterMember>of() : VoteRules.unlistedLearners(view)) {
+            warnings.add(
+                    learner.describe() + " has joined without a vote and has a copy of the data, but no majority of"
+                            + " the voters list its name and URL. To keep it out, run "
+                            + etcdctl(view, "remove", learner.id()));
+        }
         for (ClusterMember voter : view.voters(each -> VoteRules.drops(view, own.self(), each))) {
             warnings.add("the quorum still counts " + voter.describe() + ", which --members does not list. It is"
                     + " removed when a majority of the voters run with this list, and it does too or has been silent"
@@ -49,7 +56,7 @@ final class Advice {
                 .flatMap(voter -> voter.clientUrls().stream())
                 .collect(Collectors.joining(","));
         return "'etcdctl --endpoints " + ShellWords.quote(endpoints) + " member " + change + " " + MemberIds.hex(id)
-                + "'";
+                + "' with your options for TLS and login";
     }
 
     /** Says why a member stands apart from these others, which are none if only another history's leader has called. */

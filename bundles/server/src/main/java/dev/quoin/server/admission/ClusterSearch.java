@@ -86,8 +86,8 @@ public final class ClusterSearch {
 
     /** Acts on the answers of {@link #ask}, and returns empty if another round is needed. */
     public Optional<ListedPlace> decide(List<PeerSurvey.Answer> answers) throws IOException, BootException {
-        boolean hasSetAside =
-                dependencies.disk().exists(options.directory().root().resolve(DataLayout.SET_ASIDE));
+        boolean hasSetAside = dependencies.disk().list(options.directory().root()).stream()
+                .anyMatch(name -> name.equals(DataLayout.SET_ASIDE) || name.startsWith(ObsoleteData.GIVEN_UP));
         Set<Fact> facts = hasSetAside ? Set.of(Fact.HAS_SET_ASIDE) : Set.of();
         View view = new View(View.Mode.LIST, state, facts, answers, id -> View.Link.NONE, List.of(), null);
         if (!view.states(PeerState::hasData).isEmpty()) {

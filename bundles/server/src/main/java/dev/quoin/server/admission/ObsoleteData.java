@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /** Sets the data of a member aside that no longer belongs to its cluster, so that the member can join anew. */
 public final class ObsoleteData {
+    /** The name of a directory with data that an operator has given up, without its number. */
+    static final String GIVEN_UP = DataLayout.MEMBER + "." + DataLayout.GIVEN_UP + "-";
+
     private static final Logger LOG = LoggerFactory.getLogger(ObsoleteData.class);
 
     private final MemberOptions options;
@@ -65,10 +68,10 @@ public final class ObsoleteData {
                 .log("set the member's data aside, so that it can join anew");
     }
 
-    /** Data that a person has given up may be the only copy of some writes, so nothing ever replaces it. */
+    /** Data that was given up may be the only copy of some writes, so nothing ever replaces it. */
     private String unusedName() {
         return IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> DataLayout.MEMBER + "." + DataLayout.GIVEN_UP + "-" + number)
+                .mapToObj(number -> GIVEN_UP + number)
                 .filter(name ->
                         !dependencies.disk().exists(options.directory().root().resolve(name)))
                 .findFirst()

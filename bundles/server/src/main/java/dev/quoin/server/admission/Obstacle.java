@@ -6,7 +6,7 @@ import java.text.MessageFormat;
 enum Obstacle {
     NAME_IN_USE("{0} has this member's name, and is running"),
     LISTED_MEMBER_SILENT("a cluster is bootstrapped only when all listed members report that they have no data; {0}"),
-    DATA_SET_ASIDE("no listed member has data, but {0} has. To go on with that data, stop this member, put that"
+    DATA_SET_ASIDE("no listed member has data, but {0} or {1} has. To go on with that data, stop this member, put that"
             + " directory in the place of the directory member, and delete snap/departure in it. To begin an empty"
             + " cluster, move it away"),
     NO_CONSENT("a new cluster lacks the consent of {0}; check that all have the same --members, and reach each other"),

@@ -56,7 +56,8 @@ final class SearchRules {
         if (!silent.isEmpty()) {
             return Obstacle.LISTED_MEMBER_SILENT.with(String.join("; ", silent));
         } else if (view.has(Fact.HAS_SET_ASIDE)) {
-            return Obstacle.DATA_SET_ASIDE.with(Advice.path(own, DataLayout.SET_ASIDE));
+            return Obstacle.DATA_SET_ASIDE.with(
+                    Advice.path(own, DataLayout.SET_ASIDE), Advice.path(own, ObsoleteData.GIVEN_UP) + "*");
         }
         founders.sort(Comparator.comparing(ClusterMember::id, Long::compareUnsigned));
         long clusterId = MemberIds.listedCluster(founders);

@@ -160,10 +160,19 @@ final class VoteRules {
 
     /** Returns whether a learner gets no vote until an operator acts. Silence alone denies nothing. */
     static boolean isDenied(View view, PeerState learner) {
+        return isUnlisted(view, learner) || !namesakes(view, learner).isEmpty();
+    }
+
+    /** Returns the running learners that have joined by themselves, and that the majority does not list. */
+    static List<ClusterMember> unlistedLearners(View view) {
+        return view.members(member -> hasJoinedByItself(member)
+                && view.stateOf(member).filter(state -> isUnlisted(view, state)).isPresent());
+    }
+
+    private static boolean isUnlisted(View view, PeerState learner) {
         List<ClusterMember> against = view.voters(voter ->
                 view.listOf(voter).filter(list -> !lists(view, list, learner)).isPresent());
-        return (!against.isEmpty() && !isListed(view, learner))
-                || !namesakes(view, learner).isEmpty();
+        return !against.isEmpty() && !isListed(view, learner);
     }
 
     static List<ClusterMember> namesakes(View view, PeerState learner) {

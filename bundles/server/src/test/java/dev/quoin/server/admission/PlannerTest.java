@@ -222,6 +222,15 @@ class PlannerTest {
     }
 
     @Test
+    void d16TheVotersNameALearnerThatHasJoinedAlthoughTheyDoNotListIt() {
+        addLearner();
+        assertThat(Advice.warning(m1.view(null, m2, m3, m4)))
+                .contains("(m4, ", "has a copy of the data", "member remove " + Long.toHexString(id(4)) + "'");
+        assertThat(Advice.warning(m1.listing(1, 2, 3, 4).view(null, m2.listing(1, 2, 3, 4), m3, m4)))
+                .isEmpty();
+    }
+
+    @Test
     void d17ALearnerWaitsWhileTheQuorumWouldDependOnIt() {
         addLearner();
         assertThat(obstacle(m4.next(m1.listing(1, 2, 3, 4), m2.listing(1, 2, 3, 4))))
