@@ -28,8 +28,9 @@ final class Addresses {
         if (entry == null || entry.isAt(advertised) || (view.mode() != Mode.LIST && works(view, entry))) {
             return Optional.empty();
         }
-        List<ClusterMember> others =
-                source.members().stream().filter(other -> other.id() != entry.id()).toList();
+        List<ClusterMember> others = source.members().stream()
+                .filter(other -> other.id() != entry.id())
+                .toList();
         List<ClusterMember> holders = others.stream()
                 .filter(other -> !Collections.disjoint(other.peerUrls(), advertised))
                 .toList();

@@ -4,6 +4,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.raft.Rafts;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Mode;
@@ -221,7 +222,8 @@ public final class AutomaticMembership {
         if (own.mode() == Mode.LIST) {
             own.set(Fact.OTHER_LEADER, true);
         } else {
-            setsAside(Fact.OTHER_LEADER, what + ". ");
+            // The member may have taken writes alone, which no later departure must replace.
+            setsAside(Fact.OTHER_LEADER, DataLayout.GIVEN_UP + "\n" + what + ". ");
         }
     }
 

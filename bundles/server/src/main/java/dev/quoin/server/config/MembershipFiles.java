@@ -40,7 +40,7 @@ public final class MembershipFiles {
         /** An embedded member has begun to leave its cluster. */
         LEAVING,
         LEFT,
-        /** An operator has chosen another history. */
+        /** The data may have writes that the other history lacks. A second line may have the reason. */
         GIVEN_UP,
         /** The member has found that its data is no longer a member's, and the file has the reason. */
         OBSOLETE
@@ -99,7 +99,7 @@ public final class MembershipFiles {
     }
 
     public Departure departure() throws IOException {
-        return switch (line(DEPARTURE)) {
+        return switch (line(DEPARTURE).split("\n", 2)[0].strip()) {
             case "" -> Departure.NONE;
             case DataLayout.LEAVING -> Departure.LEAVING;
             case DataLayout.LEFT -> Departure.LEFT;
@@ -110,9 +110,10 @@ public final class MembershipFiles {
 
     /** Returns why the data is no longer that of a member. */
     public String departureReason() throws IOException {
+        String[] lines = line(DEPARTURE).split("\n", 2);
         return switch (departure()) {
             case LEFT -> "the member has left its cluster";
-            case GIVEN_UP -> "an operator has given up the data";
+            case GIVEN_UP -> lines.length > 1 ? lines[1] : "an operator has given up the data";
             default -> line(DEPARTURE);
         };
     }

@@ -38,6 +38,7 @@ class TwoHistoriesTest extends ClusterFixture {
         assertThat(Host.value(
                         ready(founder.join(c.clientUrls().get(0).toString()).replace(true)), "owner"))
                 .isEqualTo("old");
+        assertThat(directory.resolve("new disk/member.given-up-1/wal")).isDirectory();
     }
 
     @Test
