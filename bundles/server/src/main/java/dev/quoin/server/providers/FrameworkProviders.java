@@ -44,8 +44,9 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         this.context = context;
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         registrations = new Registrations(context);
-        rebinder = new Rebinder(registrations, runtime, this::frameworkStops, bundlesStarted);
-        hooks = new ProviderHooks(registrations, runtime, rebinder::changed);
+        ActivatorWrappers wrappers = new ActivatorWrappers(registrations);
+        rebinder = new Rebinder(registrations, runtime, wrappers, this::frameworkStops, bundlesStarted);
+        hooks = new ProviderHooks(registrations, runtime, wrappers, rebinder::changed);
     }
 
     public void open() {

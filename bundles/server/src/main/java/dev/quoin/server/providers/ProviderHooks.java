@@ -25,7 +25,8 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
  *
  * @param changed is told of each change of a provider, before any bundle is
  */
-record ProviderHooks(Registrations registrations, ServiceComponentRuntime runtime, Runnable changed)
+record ProviderHooks(
+        Registrations registrations, ServiceComponentRuntime runtime, ActivatorWrappers wrappers, Runnable changed)
         implements FindHook, EventListenerHook {
 
     @Override
@@ -50,6 +51,7 @@ record ProviderHooks(Registrations registrations, ServiceComponentRuntime runtim
             return;
         }
         changed.run();
+        services.forEach(service -> wrappers.stopFor(service, reference, listeners));
         if (event.getType() != ServiceEvent.UNREGISTERING) {
             listeners
                     .keySet()
@@ -90,6 +92,7 @@ record ProviderHooks(Registrations registrations, ServiceComponentRuntime runtim
                 .filter(one -> one.bundle().equals(bundle))
                 .map(one -> one.rank().ranking())
                 .findFirst()
+                .or(() -> wrappers.ranking(bundle, service))
                 .orElseGet(() -> runtime.getComponentDescriptionDTOs(bundle).stream()
                         .filter(component ->
                                 List.of(component.serviceInterfaces).contains(service.type()))

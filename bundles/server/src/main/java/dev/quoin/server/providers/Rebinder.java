@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restarts the components that are not bound to the best providers, by disabling and enabling them on a thread of its own. A
- * greedy reference would do that only for Quoin's components,  and in the order of their listeners.
+ * greedy reference would do that only for Quoin's components, and in the order of their listeners.
  *
  * <p>It waits while bundles are being started, and while a provider's event is being delivered. Declarative Services may leave a
  * component inactive for good, or deadlock, if it is disabled or enabled while another thread activates its users.
@@ -44,6 +44,7 @@ final class Rebinder implements AutoCloseable {
 
     private final Registrations registrations;
     private final ServiceComponentRuntime runtime;
+    private final ActivatorWrappers wrappers;
     private final BooleanSupplier frameworkStops;
     private final BooleanSupplier bundlesStarted;
 
@@ -67,11 +68,13 @@ final class Rebinder implements AutoCloseable {
     Rebinder(
             Registrations registrations,
             ServiceComponentRuntime runtime,
+            ActivatorWrappers wrappers,
             BooleanSupplier frameworkStops,
             BooleanSupplier bundlesStarted) {
         this.bundlesStarted = bundlesStarted;
         this.registrations = registrations;
         this.runtime = runtime;
+        this.wrappers = wrappers;
         this.frameworkStops = frameworkStops;
     }
 
@@ -104,6 +107,9 @@ final class Rebinder implements AutoCloseable {
                 LOG.warn("failed to bind the components to the best providers", e);
             }
         } finally {
+            if (seen == changes.get()) {
+                wrappers.settled();
+            }
             handled = seen;
         }
     }
@@ -125,8 +131,9 @@ final class Rebinder implements AutoCloseable {
         long before = changes.get();
         List<Binding> all = new Bindings(registrations, runtime).of(contested);
         List<Binding> due = all.stream().filter(this::isDue).toList();
-        if (before != changes.get() || (!due.isEmpty() && !bundlesStarted.getAsBoolean())) {
-            while (!due.isEmpty() && !bundlesStarted.getAsBoolean()) {
+        boolean work = !due.isEmpty() || wrappers.canStart();
+        if (before != changes.get() || (work && !bundlesStarted.getAsBoolean())) {
+            while (work && !bundlesStarted.getAsBoolean()) {
                 Thread.sleep(POLL_MILLIS);
             }
             return false;
@@ -134,8 +141,10 @@ final class Rebinder implements AutoCloseable {
         remember(all);
         if (!due.isEmpty()) {
             restart(due);
+        } else {
+            wrappers.startNext();
         }
-        return due.isEmpty();
+        return !work;
     }
 
     /** The framework announces an event before it delivers it, and only the sender's stack shows when it has finished. */

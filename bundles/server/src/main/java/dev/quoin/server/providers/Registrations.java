@@ -6,6 +6,7 @@ import dev.quoin.api.providers.Provider.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -29,22 +30,30 @@ record Registrations(BundleContext context) {
         }
     }
 
-    record Registration(ServiceReference<?> reference, Bundle bundle, Rank rank) {}
+    record Registration(ServiceReference<?> reference, Bundle bundle, Rank rank) {
+        boolean isUsedBy(Bundle user) {
+            Bundle[] users = reference.getUsingBundles();
+            return users != null && List.of(users).contains(user);
+        }
+    }
 
     /** Returns the providers of a service, the best first. */
     List<Registration> of(CoreService service) {
         List<Registration> found = new ArrayList<>();
         for (ServiceReference<?> reference : references(service)) {
-            Bundle bundle = reference.getBundle();
-            if (bundle != null) {
-                String name = name(bundle);
-                int ranking = ranking(reference.getProperty(Constants.SERVICE_RANKING));
-                found.add(
-                        new Registration(reference, bundle, new Rank(ranking, name.equals(service.ownBundle()), name)));
-            }
+            of(service, reference).ifPresent(found::add);
         }
         found.sort(Comparator.comparing(Registration::rank));
         return found;
+    }
+
+    /** Also describes a provider that is being unregistered, which the registry no longer lists. */
+    static Optional<Registration> of(CoreService service, ServiceReference<?> reference) {
+        return Optional.ofNullable(reference.getBundle()).map(bundle -> {
+            String name = name(bundle);
+            int ranking = ranking(reference.getProperty(Constants.SERVICE_RANKING));
+            return new Registration(reference, bundle, new Rank(ranking, name.equals(service.ownBundle()), name));
+        });
     }
 
     private List<ServiceReference<?>> references(CoreService service) {
@@ -84,8 +93,7 @@ record Registrations(BundleContext context) {
 
     private static int nextInUse(List<Registration> chain, int from, Bundle user) {
         for (int i = from; i < chain.size(); i++) {
-            Bundle[] users = chain.get(i).reference.getUsingBundles();
-            if (users != null && List.of(users).contains(user)) {
+            if (chain.get(i).isUsedBy(user)) {
                 return i;
             }
         }

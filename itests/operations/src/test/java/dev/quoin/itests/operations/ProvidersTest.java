@@ -79,6 +79,51 @@ final class ProvidersTest {
         assertThat(member.quoin("status")).contains("WAL: d 1.0.0, ranking 0, not in use");
     }
 
+    @Test
+    void aWrapperThatFetchesItsProviderOnceFollowsEachChangeBelowIt() throws IOException {
+        start();
+        install(wrappers.activated("a", 200, WAL));
+        member.quoin("bundle", "update", "wal");
+        assertChain("a");
+        install(wrappers.activated("b", 100, WAL));
+        install(wrappers.bundle("c", WAL, 50, false));
+        assertChain("a", "b", "c");
+        member.restart();
+        assertChain("a", "b", "c");
+
+        install(wrappers.bundle("d", WAL, 300, false));
+        member.quoin(
+                "bundle",
+                "update",
+                "b",
+                wrappers.write(wrappers.activated("b", 150, WAL)).toString());
+        assertChain("d", "a", "b", "c");
+        member.quoin("bundle", "uninstall", "d");
+
+        install(wrappers.bundle("disk", CoreService.DISK, 100, false));
+        member.quoin("bundle", "uninstall", "disk");
+        member.quoin("bundle", "stop", "wal");
+        member.quoin("bundle", "start", "wal");
+        member.quoin("bundle", "uninstall", "c");
+        assertChain("a", "b");
+        assertThat(fails(
+                        "bundle",
+                        "install",
+                        wrappers.write(wrappers.bundle("c", WAL, 50, false).text("fault", "loses"))
+                                .toString()))
+                .contains("nothing was installed");
+        assertChain("a", "b");
+    }
+
+    /** Each start of this bundle restarts Quoin's WAL on the new disk, which is below the bundle's other wrapper. */
+    @Test
+    void aBundleThatChangesItsOwnNextProviderIsNotRestartedForEver() throws IOException {
+        start();
+        install(wrappers.activated("both", 100, CoreService.DISK, WAL));
+        assertServes();
+        assertThat(member.quoin("status")).contains("disk: both", "WAL: both");
+    }
+
     private void assertChain(String... names) throws IOException {
         assertServes();
         assertThat(member.quoin("status").lines().filter(line -> line.startsWith("provider")))

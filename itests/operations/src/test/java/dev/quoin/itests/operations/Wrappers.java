@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.example.provider.Activator;
 import com.example.provider.Calls;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.itests.support.TestJar;
@@ -85,13 +86,10 @@ final class Wrappers {
     }
 
     TestJar bundle(String name, CoreService service, int ranking, boolean immediate) throws IOException {
-        return TestJar.bundle(name, "1.0.0")
+        return addClass(TestJar.bundle(name, "1.0.0"), service)
                 .header("Import-Package", IMPORTS)
                 .header("Service-Component", "wrapper.xml")
                 .classes(Calls.class)
-                .file(
-                        PACKAGE.replace('.', '/') + "/" + service + ".class",
-                        Files.readAllBytes(directory.resolve(service + ".class")))
                 .text("wrapper.xml", COMPONENT.formatted(name, immediate, PACKAGE, service, ranking, service.type()))
                 .text("counter", counter(name).toString())
                 .text("fault", "");
@@ -102,6 +100,27 @@ final class Wrappers {
         String component = COMPONENT.formatted(name, false, PACKAGE, service, 100, service.type());
         return bundle(name, service, 100, false)
                 .text("wrapper.xml", component.replace(" immediate=", " configuration-policy=\"require\" immediate="));
+    }
+
+    /** Packs wrappers without Declarative Services, which {@link Activator} registers. */
+    TestJar activated(String name, int ranking, CoreService... services) throws IOException {
+        TestJar jar = bundle(name, services[0], ranking, false)
+                .header("Service-Component", "")
+                .header("Import-Package", IMPORTS + ",org.osgi.framework")
+                .header("Bundle-Activator", Activator.class.getName())
+                .classes(Activator.class);
+        List<String> wrappers = new ArrayList<>();
+        for (CoreService service : services) {
+            wrappers.add(service + " " + service.type() + " " + ranking);
+            addClass(jar, service);
+        }
+        return jar.header("Wrapper", String.join(",", wrappers));
+    }
+
+    private TestJar addClass(TestJar jar, CoreService service) throws IOException {
+        return jar.file(
+                PACKAGE.replace('.', '/') + "/" + service + ".class",
+                Files.readAllBytes(directory.resolve(service + ".class")));
     }
 
     Path write(TestJar jar) throws IOException {
