@@ -229,6 +229,10 @@ final class RedisExampleTest {
                 Path jar = Repacked.version(bundle, "9.0.0", directory);
                 member.quoin("bundle", "update", bundle, jar.toString());
                 assertThat(redis.ask("INCR /app/updates")).as(bundle).isEqualTo("(integer) " + ++count);
+                if (bundle.equals("v3")) {
+                    // The example "starts" has a static reference to Client. It would be refused if it started again.
+                    assertThat(member.log()).doesNotContain("cannot write the marker");
+                }
             }
             member.quoin("bundle", "stop", "server");
             assertThat(redis.ask("GET /app/updates")).contains("ERR UNAVAILABLE");
@@ -237,8 +241,6 @@ final class RedisExampleTest {
             assertThat(redis.socketInode()).isEqualTo(accepted);
         }
         assertThat(once("alice", authority, "GET", "/app/updates")).isEqualTo("\"5\"\n");
-        // The example "starts" has a static reference to Client. It would be refused if it started again.
-        assertThat(member.log()).doesNotContain("cannot write the marker");
     }
 
     @Test
