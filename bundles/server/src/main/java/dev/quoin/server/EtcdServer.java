@@ -117,7 +117,7 @@ final class EtcdServer implements AutoCloseable {
         events = new MemberEvents(observer, headers, state, consensus, services, dependencies.meters());
         applier = applier(dependencies, booted, txns, slow);
         disk = dependencies.disk();
-        integrity.resumeFence();
+        integrity.resume();
         if (booted.imported() != null) {
             integrity.scanSoon();
         }
@@ -148,7 +148,9 @@ final class EtcdServer implements AutoCloseable {
     /** Starts the executors and the timers; the member elects itself at once if it is the only voter. */
     void start() {
         state.membership().versions().logCapabilities();
-        peers.open();
+        if (apart().isEmpty()) {
+            peers.open();
+        }
         consensus.loop().start(services.maintenance().recordApplyTimes(applier), events);
         consensus.campaignIfAlone();
         Timer timer = services.pipeline().timer();

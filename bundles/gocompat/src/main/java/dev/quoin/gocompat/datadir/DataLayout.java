@@ -44,7 +44,7 @@ public final class DataLayout {
     /** What the member appends to the name of a {@link #FETCHED_DATABASE} that it cannot use. */
     public static final String REFUSED_SUFFIX = ".refused";
 
-    /** An empty file that says that the member's log contradicts its cluster's. */
+    /** Says that the member's log contradicts its cluster's. */
     public static final String OTHER_HISTORY = "other-history";
 
     public static final String KEPT_INDEX = "index";

@@ -155,7 +155,7 @@ public final class AutomaticMembership {
         return status.apart() ? status.problem() : "";
     }
 
-    /** Keeps the member from serving until its next start, because its log has shown another history. Any thread. */
+    /** Keeps the member from serving, because its log has shown another history. Any thread. */
     public void standApart(String reason) {
         rounds.standApart(reason);
     }

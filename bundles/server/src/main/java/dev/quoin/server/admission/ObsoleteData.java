@@ -58,9 +58,8 @@ public final class ObsoleteData {
                             + " --join and --join-replace. To go on with this data, stop the other processes and delete "
                             + files.departurePath());
         }
-        Path kept = options.directory()
-                .root()
-                .resolve(departure == Departure.GIVEN_UP ? unusedName() : DataLayout.SET_ASIDE);
+        boolean mayBeOnlyCopy = departure == Departure.GIVEN_UP || files.otherHistory().isPresent();
+        Path kept = options.directory().root().resolve(mayBeOnlyCopy ? unusedName() : DataLayout.SET_ASIDE);
         move(kept);
         LOG.atWarn()
                 .addKeyValue("path", kept)
@@ -68,7 +67,7 @@ public final class ObsoleteData {
                 .log("set the member's data aside, so that it can join anew");
     }
 
-    /** Data that was given up may be the only copy of some writes, so nothing ever replaces it. */
+    /** Nothing ever replaces data that may be the only copy of some writes. */
     private String unusedName() {
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> GIVEN_UP + number)

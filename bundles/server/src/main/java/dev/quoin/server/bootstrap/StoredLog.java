@@ -174,6 +174,7 @@ final class StoredLog {
         // No leader is left that could send the lost entries.
         stateFile.update(MemberState::withoutLostEntries);
         files.setJoining(List.of());
+        files.clearOtherHistory();
         files.clearForced();
         return forced;
     }

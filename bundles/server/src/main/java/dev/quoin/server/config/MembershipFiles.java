@@ -7,6 +7,7 @@ import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
 import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
 import static dev.quoin.gocompat.datadir.DataLayout.LISTED_AS;
 import static dev.quoin.gocompat.datadir.DataLayout.NEW_ID;
+import static dev.quoin.gocompat.datadir.DataLayout.OTHER_HISTORY;
 
 import com.google.gson.Gson;
 import dev.quoin.api.env.Disk;
@@ -127,6 +128,19 @@ public final class MembershipFiles {
         files.set(DEPARTURE, null);
     }
 
+    /** Returns what has shown that this member's log contradicts its cluster's, if anything has. */
+    public Optional<String> otherHistory() throws IOException {
+        return Optional.ofNullable(files.text(OTHER_HISTORY)).map(String::strip);
+    }
+
+    public void setOtherHistory(String evidence) throws IOException {
+        files.set(OTHER_HISTORY, evidence + "\n");
+    }
+
+    public void clearOtherHistory() throws IOException {
+        files.set(OTHER_HISTORY, null);
+    }
+
     public void deleteForceRequest() throws IOException {
         files.disk().delete(files.directory().forceRequest());
         files.disk().syncDirectory(files.directory().root());
@@ -167,7 +181,7 @@ public final class MembershipFiles {
 
     /** For a directory that goes back to etcd, which would leave these files outdated. */
     void deleteHistory() throws IOException {
-        for (String name : List.of(FOUNDERS, JOINING, FORKS, LISTED_AS)) {
+        for (String name : List.of(FOUNDERS, JOINING, FORKS, LISTED_AS, OTHER_HISTORY)) {
             files.set(name, null);
         }
     }

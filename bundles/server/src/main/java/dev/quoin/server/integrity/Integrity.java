@@ -13,6 +13,7 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.config.RebuildAdvice;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.Conditions;
@@ -71,7 +72,7 @@ public final class Integrity {
      *
      * @param followsLeader whether the member has caught up with a leader, and is not apart from its cluster
      * @param fence stops this member from serving and leading; run periodically while it is fenced
-     * @param standApart stops this member from serving for a reason, until its next start; may block
+     * @param standApart stops this member from serving and from taking part in Raft, for a reason; may block
      */
     public record Service(BooleanSupplier followsLeader, Runnable fence, Consumer<String> standApart) {}
 
@@ -84,7 +85,8 @@ public final class Integrity {
             Paths paths,
             Service service) {
         this.followsLeader = service.followsLeader();
-        otherHistory = new OtherHistory(state, paths, dependencies.disk(), options.directory(), service.standApart());
+        MembershipFiles files = new MembershipFiles(options.directory(), dependencies.disk());
+        otherHistory = new OtherHistory(state, paths, files, service.standApart());
         this.options = options;
         this.level = level;
         this.proposals = paths.proposals();
@@ -164,10 +166,10 @@ public final class Integrity {
         }
     }
 
-    /** Fences the member again if it was fenced when it stopped. */
-    public void resumeFence() throws IOException {
+    /** Takes the member out of service again if an earlier run has fenced it, or has found another history. */
+    public void resume() throws IOException {
         fencing.resume();
-        otherHistory.forget();
+        otherHistory.resume();
     }
 
     /** Compares the data with the other members' now. May take long. */

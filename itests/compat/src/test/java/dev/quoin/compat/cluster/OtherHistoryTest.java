@@ -1,6 +1,7 @@
 package dev.quoin.compat.cluster;
 
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Cluster;
@@ -42,16 +43,31 @@ class OtherHistoryTest {
             assertThat(holder.tryPrint("get", "pear", "--consistency=s")).contains("apart from its cluster");
             other.await("the warning", () -> pages.ready(other).contains("cannot lose another voter"));
             Cluster.put(other, "plum", "blue");
+            saveSnapshot(holder, "before.db");
+
+            List<Server> all = List.of(holder, other, cluster.member(2));
+            all.forEach(Server::stop);
+            all.forEach(Server::launch);
+            other.awaitHealthy();
+            holder.await("its verdict", () -> pages.ready(holder).contains("has another history than its cluster"));
+            saveSnapshot(holder, "after.db");
 
             String[] rebuild = {"rebuild", "--data-dir=" + holder.data(), "--endpoints=" + other.endpoint()};
             assertThat(Etcdutl.run(rebuild).text()).contains("stop the member first");
             assertThat(holder.stop()).isZero();
             Output done = Etcdutl.run(rebuild);
             assertThat(done.status()).as(done.text()).isZero();
+            assertThat(Etcdutl.run(rebuild).text()).containsPattern("Start member [0-9a-f]+ to install");
             holder.launch().await("its readiness", () -> pages.isReady(holder));
             assertThat(holder.print("get", "p", "--prefix")).isEqualTo("plum\nblue\n");
             assertThat(KeptData.get(holder, "pear")).isEqualTo("green");
         }
+    }
+
+    private void saveSnapshot(Server holder, String name) throws IOException {
+        Path file = directory.resolve(name);
+        holder.print("snapshot", "save", file.toString());
+        assertThat(Files.readString(file, ISO_8859_1).contains("green")).as("the write is in %s", file).isTrue();
     }
 
     private void forgetAWrite(Server holder, Server absent, Server forgetful) throws IOException {
