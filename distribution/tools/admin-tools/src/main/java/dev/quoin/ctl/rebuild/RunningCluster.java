@@ -64,8 +64,13 @@ final class RunningCluster implements AutoCloseable {
         return listed.getHeader().getClusterId();
     }
 
+    /** A member that has never started has no name, so its ID stands for that. */
     List<Member> members() {
-        return listed.getMembersList();
+        return listed.getMembersList().stream()
+                .map(member -> member.getName().isEmpty()
+                        ? member.toBuilder().setName(Long.toHexString(member.getID())).build()
+                        : member)
+                .toList();
     }
 
     /** A member by its id; empty where the cluster does not know it. */
