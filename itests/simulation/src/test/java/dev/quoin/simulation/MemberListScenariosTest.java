@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -209,6 +210,33 @@ class MemberListScenariosTest extends ListScenarios {
         assertNothingIsWrittenForAMinute();
         assertThat(first().members(false)).contains(copy(2).member().id());
         assertThat(first().members(true)).isEqualTo(learners);
+    }
+
+    /** The learner might run a release that refuses a second one. */
+    @Test
+    void anOperatorsLearnerThatIsDownKeepsNobodyOut() throws IOException {
+        start(3, Map.of());
+        Machine standby = copy(3);
+        MemberAddRequest addition = MemberAddRequest.newBuilder()
+                .setIsLearner(true)
+                .addPeerURLs(standby.peerUrl())
+                .build();
+        this.<MemberAddResponse>call(reply -> first().cluster().add(Caller.LOCAL, addition, reply))
+                .join();
+        standby.commission(
+                world.machines().subList(0, 4).stream()
+                        .map(machine -> machine.name() + "=" + (machine == standby ? machine.peerUrl() : machine.address().namedUrl()))
+                        .collect(Collectors.joining(",")),
+                "existing");
+        copies.pass(10_000);
+        assertThat(standby.member().holds("kept")).isTrue();
+        standby.decommissionKeepingDisk();
+
+        copy(2).loseDisk(100);
+        copies.await("its vote", () -> Copies.votes(copy(2)));
+        assertThat(copy(2).member().holds("kept")).isTrue();
+        assertThat(first().members(false)).hasSize(3).contains(copy(2).member().id());
+        assertThat(first().members(true)).hasSize(1);
     }
 
     @Test

@@ -94,9 +94,9 @@ final class Actions {
                     .post(announcement.witnesses(), PeerSurvey.REACH_PATH, own.get(member.id()))
                     .thenRun(() -> announce(announcement.entry()));
         } else if (step instanceof Step.Add add) {
-            String context = MembershipJson.addition(add.learner(), add.beyondLimit());
-            return change(done ->
-                    propose(ConfChangeType.ADD_LEARNER_NODE, add.learner().id(), context, done));
+            ConfChangeType type = add.member().learner() ? ConfChangeType.ADD_LEARNER_NODE : ConfChangeType.ADD_NODE;
+            String context = MembershipJson.addition(add.member(), add.beyondLimit());
+            return change(done -> propose(type, add.member().id(), context, done));
         } else if (step instanceof Step.Promote promotion) {
             long id = promotion.learner().id();
             return change(done -> cluster.promotions().promoteAdmitted(id, (members, failure) -> done.accept(failure)));

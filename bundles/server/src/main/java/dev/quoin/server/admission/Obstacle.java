@@ -35,7 +35,7 @@ enum Obstacle {
     JOINING_FIRST("{0} is joining first"),
     NO_LEARNERS("a cluster of version 3.3 has no learners; raise --compatibility-level"),
     TOO_MANY_LEARNERS("too many learner members in cluster; {0} must first be promoted or removed. With --members, more"
-            + " can join while all members run Quoin 1.5.0 or later");
+            + " can join while all members are up and run Quoin 1.5.0 or later");
 
     private final String pattern;
 

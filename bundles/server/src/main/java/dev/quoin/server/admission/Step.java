@@ -55,7 +55,7 @@ sealed interface Step {
     /** Record this entry of the member, once one of the members at the URLs {@code witnesses} has reached it. */
     record Announce(ClusterMember entry, List<String> witnesses, String problem) implements Step {}
 
-    record Add(ClusterMember learner, boolean beyondLimit) implements Step {}
+    record Add(ClusterMember member, boolean beyondLimit) implements Step {}
 
     record Promote(ClusterMember learner) implements Step {}
 

@@ -57,7 +57,7 @@ final class VoteRules {
                 .orElseGet(Obstacle.NOBODY_ADMITS::with);
     }
 
-    /** V1 to V7. */
+    /** V1 to V8. */
     static Step admit(View view, PeerState newcomer) {
         List<String> urls = newcomer.self().peerUrls();
         String listedUrl = newcomer.listedUrl();
@@ -123,7 +123,7 @@ final class VoteRules {
         return rivals.isEmpty() ? new Step.Promote(entry) : Obstacle.NOT_REPLACED.with(Advice.describe(rivals));
     }
 
-    /** V6, V7. A newcomer that may replace nobody takes another spelling of a URL that is in use. */
+    /** V6 to V8. A newcomer that may replace nobody takes another spelling of a URL that is in use. */
     private static Step addition(View view, PeerState newcomer) {
         List<String> advertised = newcomer.self().peerUrls();
         List<String> urls =
@@ -146,9 +146,12 @@ final class VoteRules {
             return new Step.Add(learner, false);
         } else if (!first.isEmpty()) {
             return Obstacle.JOINING_FIRST.with(Advice.describe(first));
+        } else if (doubtful.isEmpty() && learners.size() < LEARNERS_MAX) {
+            return new Step.Add(learner, true);
         }
-        return doubtful.isEmpty() && learners.size() < LEARNERS_MAX
-                ? new Step.Add(learner, true)
+        // One more voter does not enlarge the quorum of an even number, so nothing waits for it while it catches up.
+        return view.own().voters().size() % 2 == 0 && isListed(view, newcomer) && rivals(view, newcomer).isEmpty()
+                ? new Step.Add(new ClusterMember(newcomer.id(), urls, false, newcomer.name(), List.of()), false)
                 : Obstacle.TOO_MANY_LEARNERS.with(Advice.describe(learners));
     }
 

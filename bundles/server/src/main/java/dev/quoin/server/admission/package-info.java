@@ -56,7 +56,8 @@
  * V4  a learner has joined by itself                                  remove it if its own list lacks it, or after 30 s of silence
  * V5  it is a learner that has caught up                              promote it if the majority lists it, and no voter has its name
  * V6  another learner is about to vote, or a former self has its URL  refuse for now
- * V7  otherwise                                                       add it as a learner, if need be beyond the limit on learners
+ * V7  there is room for a learner, or all members take one more       add it as a learner
+ * V8  otherwise                                                       add it as a voter if V5 would, and the quorum stays as large
  * No voter is removed unless the others are a connected quorum.
  * </pre>
  */

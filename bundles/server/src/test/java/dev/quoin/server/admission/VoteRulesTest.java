@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The rows V1 to V7 of the package's table. */
+/** The rows V1 to V8 of the package's table. */
 class VoteRulesTest {
     private final Node m1 = new Node(1);
     private final Node m2 = new Node(2);
@@ -37,7 +37,7 @@ class VoteRulesTest {
     void v2ReplacesAFormerSelfAtOnceButOnlyWithAMajority() {
         assertThat(removed(m1.askedBy(m3.empty(), m2))).isEqualTo(id(3));
         m1.with(Fact.ROOM_FOR_LEARNER);
-        assertThat(((Step.Add) m1.askedBy(m3, m2.listing(1, 2))).learner().peerUrls())
+        assertThat(((Step.Add) m1.askedBy(m3, m2.listing(1, 2))).member().peerUrls())
                 .containsExactly("http://m3:02380");
     }
 
@@ -115,5 +115,18 @@ class VoteRulesTest {
         assertThat(obstacle(m1.askedBy(m5, m2, m4))).isEqualTo(Obstacle.TOO_MANY_LEARNERS);
         m3.takesMoreLearners = false;
         assertThat(obstacle(m1.askedBy(m5, m2, m3, m4))).isEqualTo(Obstacle.TOO_MANY_LEARNERS);
+    }
+
+    @Test
+    void v8AddsAListedVoterWhereNoLearnerCanBeAddedAndTheQuorumStaysAsLarge() {
+        addLearner(learner(4));
+        Stream.of(m1, m2).forEach(node -> node.members.removeIf(member -> member.id() == id(3)));
+        assertThat(((Step.Add) m1.askedBy(m3.empty(), m2, m4)).member().learner()).isTrue();
+        assertThat(((Step.Add) m1.askedBy(m3, m2)).member().learner()).isFalse();
+        assertThat(obstacle(m1.askedBy(m3, m2.listing(1, 2)))).isEqualTo(Obstacle.TOO_MANY_LEARNERS);
+
+        m3.name = "m2";
+        Stream.of(m1, m2, m3).forEach(node -> node.listing(1).listed.put("m2", url(3)));
+        assertThat(obstacle(m1.askedBy(m3, m2))).as("a voter has its name").isEqualTo(Obstacle.TOO_MANY_LEARNERS);
     }
 }
