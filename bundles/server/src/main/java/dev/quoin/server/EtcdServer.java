@@ -26,6 +26,7 @@ import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.Versions;
 import dev.quoin.server.integrity.Integrity;
 import dev.quoin.server.integrity.LogRefill;
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
@@ -341,8 +342,8 @@ final class EtcdServer implements AutoCloseable {
         peers.transport().close();
     }
 
-    private void heardOtherLeader(String what) {
-        services.automatic().heardOtherLeader(what);
+    private void heardOtherLeader(ClusterMember leader, String what) {
+        services.automatic().heardOtherLeader(leader, what);
     }
 
     private boolean takesMessages() {

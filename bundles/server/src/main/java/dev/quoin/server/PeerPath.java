@@ -32,6 +32,7 @@ import dev.quoin.server.snapshot.SpareCopies;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ final class PeerPath implements AutoCloseable {
             ReplicatedState state,
             Checkpoints checkpoints,
             Peers.Removal removal,
-            Consumer<String> otherLeader)
+            BiConsumer<ClusterMember, String> otherLeader)
             throws IOException {
         this.options = settings.options();
         this.dependencies = dependencies;

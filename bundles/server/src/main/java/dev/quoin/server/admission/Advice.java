@@ -122,6 +122,17 @@ final class Advice {
                         + MemberIds.hex(member.clusterId()) + " and " + revision);
     }
 
+    /** Describes a member by its answer. etcd gives none. */
+    static String side(ClusterMember member, List<PeerSurvey.Answer> answers) {
+        for (PeerSurvey.Answer answer : answers) {
+            PeerState state = answer.state();
+            if (state != null && state.id() == member.id()) {
+                return side(state);
+            }
+        }
+        return "that member, whose revision 'etcdctl endpoint status -w json' shows";
+    }
+
     static String sides(List<PeerState> members) {
         return members.stream().map(Advice::side).collect(Collectors.joining("; "));
     }

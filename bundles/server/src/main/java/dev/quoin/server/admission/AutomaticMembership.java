@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,7 @@ public final class AutomaticMembership {
     private final Actions actions;
     private final Admissions admissions;
     private final Rounds rounds;
+    private final AtomicBoolean givesUp = new AtomicBoolean();
 
     /** The members at the end of the log, which the membership has only after the replay. Only this one has its URLs. */
     private final List<ClusterMember> logged;
@@ -202,7 +204,7 @@ public final class AutomaticMembership {
     public void afterRemoval(Runnable stayOut) {
         boolean knowsCause = member.membership().removed(member.id());
         var unused = own.ask(knowsCause ? List.of() : own.allUrls()).thenCompose(answers -> {
-            Step step = Planner.next(own.view(member.membership().members(), answers, Set.of(Fact.REMOVED), null));
+            Step step = stepAfter(Fact.REMOVED, answers);
             if (step instanceof Step.SetAside) {
                 return actions.take(step);
             }
@@ -214,24 +216,27 @@ public final class AutomaticMembership {
 
     /** The log lacks entries that this member has acknowledged. Returns whether the member joins anew. */
     public boolean logIsOutdated() {
-        return setsAside(Fact.LOG_OUTDATED, "");
+        Step step = stepAfter(Fact.LOG_OUTDATED, List.of());
+        if (step instanceof Step.SetAside) {
+            var unused = actions.take(step);
+        }
+        return step instanceof Step.SetAside;
     }
 
     /** The leader of another history with this member's IDs has sent a message. */
-    public void heardOtherLeader(String what) {
+    public void heardOtherLeader(ClusterMember leader, String what) {
         if (own.mode() == Mode.LIST) {
             own.set(Fact.OTHER_LEADER, true);
-        } else {
+        } else if (stepAfter(Fact.OTHER_LEADER, List.of()) instanceof Step.SetAside step && !givesUp.getAndSet(true)) {
+            pipeline.guard().stop();
             // The member may have taken writes alone, which no later departure must replace.
-            setsAside(Fact.OTHER_LEADER, DataLayout.GIVEN_UP + "\n" + what + ". ");
+            String reason = DataLayout.GIVEN_UP + "\n" + what + ". " + step.problem() + ". The other side is ";
+            var unused = own.ask(leader.peerUrls())
+                    .thenCompose(answers -> actions.take(new Step.SetAside(reason + Advice.side(leader, answers))));
         }
     }
 
-    private boolean setsAside(Fact event, String details) {
-        Step step = Planner.next(own.view(member.membership().members(), List.of(), Set.of(event), null));
-        if (step instanceof Step.SetAside) {
-            var unused = actions.take(new Step.SetAside(details + step.problem()));
-        }
-        return step instanceof Step.SetAside;
+    private Step stepAfter(Fact event, List<Answer> answers) {
+        return Planner.next(own.view(member.membership().members(), answers, Set.of(event), null));
     }
 }

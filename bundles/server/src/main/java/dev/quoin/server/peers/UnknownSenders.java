@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +47,7 @@ public final class UnknownSenders {
     private final Membership membership;
     private final MemberInquiry inquiry;
     private final Clock clock;
-    private final Consumer<String> otherLeader;
+    private final BiConsumer<ClusterMember, String> otherLeader;
     private final WaitLog log;
 
     /** Guarded by this. */
@@ -62,7 +62,7 @@ public final class UnknownSenders {
 
     /**
      * @param logged the members at the end of the log at the start, which the membership has only after the replay
-     * @param otherLeader is told what has happened, for each message of another history's leader
+     * @param otherLeader is told the sender and what has happened, for each message of another history's leader
      */
     public UnknownSenders(
             long self,
@@ -72,7 +72,7 @@ public final class UnknownSenders {
             Membership membership,
             MemberInquiry inquiry,
             Clock clock,
-            Consumer<String> otherLeader) {
+            BiConsumer<ClusterMember, String> otherLeader) {
         this.self = self;
         this.logged = logged;
         this.membership = membership;
@@ -114,7 +114,7 @@ public final class UnknownSenders {
                     + " belongs to a cluster with this member's IDs but another history. This member has bootstrapped a second cluster after it lost its data, or it was restored or forced while the first one ran";
             log.waitingFor(what);
             if (message.type() == MessageType.APP || message.type() == MessageType.HEARTBEAT) {
-                otherLeader.accept(what);
+                otherLeader.accept(check.sender, what);
             }
         }
         return check != null && check.found(true);

@@ -55,7 +55,7 @@ class UnknownSendersTest {
                 membership,
                 new MemberInquiry(this::answer, clusterId, Duration.ofSeconds(1)),
                 clock,
-                reports::add);
+                (sender, what) -> reports.add(what));
     }
 
     private static boolean admits(UnknownSenders member, MessageType type) {

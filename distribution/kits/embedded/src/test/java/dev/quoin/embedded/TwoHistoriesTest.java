@@ -34,7 +34,9 @@ class TwoHistoriesTest extends ClusterFixture {
         EmbeddedMember c = ready(others.get(1));
 
         assertThat(await(a.failure())).hasMessageContaining("another history");
-        assertThat(failure(founder)).contains("another history", "--join-replace");
+        assertThat(failure(founder))
+                .contains("another history", "--join-replace")
+                .containsPattern("This member is a at http.* and revision 2. The other side is [bc] at http.* and revision 2");
         assertThat(Host.value(
                         ready(founder.join(c.clientUrls().get(0).toString()).replace(true)), "owner"))
                 .isEqualTo("old");
