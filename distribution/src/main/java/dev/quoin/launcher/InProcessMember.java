@@ -209,11 +209,6 @@ public final class InProcessMember implements AutoCloseable {
         return plan.settings().list(flag);
     }
 
-    /** Returns the member's data directory. */
-    public Path dataDirectory() {
-        return Path.of(plan.settings().text("data-dir"));
-    }
-
     /** Completes with the reason when the member fails or, after {@link #embed}, when its framework stops. */
     public CompletableFuture<String> failure() {
         return framework.failure().copy();

@@ -6,6 +6,7 @@ import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.config.MembershipFiles;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the steps of a running member.  Any thread. */
+/** Carries out the steps of a running member. Any thread. */
 final class Actions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Actions.class);
@@ -138,7 +139,12 @@ final class Actions {
         }
     }
 
-    CompletableFuture<Void> endJoining() {
+    /** The next start must not take the member for one that has never finished joining, or leaving. */
+    CompletableFuture<Void> recordRemoval() {
+        return endJoining().thenCompose(done -> write(() -> files.recordLeaving(DataLayout.LEFT)));
+    }
+
+    private CompletableFuture<Void> endJoining() {
         return own.set(Fact.JOINING, false) ? write(() -> files.setJoining(List.of())) : CompletableFuture.allOf();
     }
 

@@ -167,6 +167,10 @@ public final class AutomaticMembership {
         return rounds.status().warning();
     }
 
+    public MembershipFiles files() {
+        return files;
+    }
+
     public void stop() {
         actions.clientCall().cancel(true);
     }
@@ -209,8 +213,7 @@ public final class AutomaticMembership {
                 return actions.take(step);
             }
             LOG.warn("this member was removed from its cluster: {}", step.problem());
-            // Its next start must not take it for a member that has never finished joining.
-            return actions.endJoining().thenRun(stayOut);
+            return actions.recordRemoval().thenRun(stayOut);
         });
     }
 

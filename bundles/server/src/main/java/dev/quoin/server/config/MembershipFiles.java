@@ -24,12 +24,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files in which a member keeps its way into its cluster and out of it. {@code bundles/server/DATA-DIRECTORY.md} has their
  * formats. Any thread that may block.
  */
 public final class MembershipFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipFiles.class);
     private static final int FORKS_MAX = 16;
     private static final Gson GSON = new Gson();
 
@@ -119,12 +122,26 @@ public final class MembershipFiles {
         };
     }
 
+    /**
+     * Records {@link DataLayout#LEAVING}, or its outcome: {@link DataLayout#LEFT}, or the empty string if the member stays. It replaces nothing
+     * else that the file says. A failure is only logged, since a member must be able to leave because its disk has failed.
+     */
+    public synchronized void recordLeaving(String state) {
+        try {
+            if (departure() == (state.equals(DataLayout.LEAVING) ? Departure.NONE : Departure.LEAVING)) {
+                files.set(DEPARTURE, state.isEmpty() ? null : state + "\n");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot write {}; delete the data directory before the member joins again: {}", departurePath(), e.toString());
+        }
+    }
+
     /** Asks the next start to set the data aside, for a reason or because the member has {@link DataLayout#LEFT}. */
-    public void setObsolete(String reason) throws IOException {
+    public synchronized void setObsolete(String reason) throws IOException {
         files.set(DEPARTURE, reason + "\n");
     }
 
-    public void clearDeparture() throws IOException {
+    public synchronized void clearDeparture() throws IOException {
         files.set(DEPARTURE, null);
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.embedded;
 
 import dev.quoin.client.Client;
+import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
@@ -55,6 +56,7 @@ final class Departure {
     private void attempt() {
         StatusResponse status = own.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
                 .join();
+        lifecycle.recordDeparture(DataLayout.LEAVING);
         long id = status.getHeader().getMemberId();
         if (status.getLeader() == id) {
             // The last other voter might never learn that its leader's removal is committed.

@@ -2,6 +2,7 @@ package dev.quoin.embedded;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
+import dev.quoin.gocompat.datadir.DataLayout;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +25,6 @@ public final class EmbeddedMember implements AutoCloseable {
     private final Consumer<ClientBuilder> clientSettings;
     private final Function<List<String>, Client> membershipClients;
     private final List<String> joinEndpoints;
-    private final DepartureFile departure;
     private final Object leaving = new Object();
 
     /** Guarded by {@link #leaving}. */
@@ -38,9 +38,7 @@ public final class EmbeddedMember implements AutoCloseable {
             ClientUrls urls,
             Consumer<ClientBuilder> clientSettings,
             Function<List<String>, Client> membershipClients,
-            List<String> joinEndpoints,
-            DepartureFile departure) {
-        this.departure = departure;
+            List<String> joinEndpoints) {
         this.membershipClients = membershipClients;
         this.joinEndpoints = joinEndpoints;
         this.lifecycle = lifecycle;
@@ -129,7 +127,6 @@ public final class EmbeddedMember implements AutoCloseable {
             if (!left && !lifecycle.awaitRemoval(Duration.ZERO)) {
                 List<String> local = List.of(urls.local());
                 lifecycle.leaving(true);
-                departure.leaving();
                 try (Client own = membershipClients.apply(local);
                         Client cluster = membershipClients.apply(joinEndpoints.isEmpty() ? local : joinEndpoints)) {
                     new Departure(own, cluster, lifecycle).run();
@@ -137,10 +134,10 @@ public final class EmbeddedMember implements AutoCloseable {
                 } finally {
                     lifecycle.leaving(left);
                     if (left) {
-                        departure.left();
+                        lifecycle.recordDeparture(DataLayout.LEFT);
                     } else if (lifecycle.checkReadiness().join().isEmpty()) {
                         // A removal that has timed out without a quorum may still be committed.
-                        departure.stayed();
+                        lifecycle.recordDeparture("");
                     }
                 }
             }

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,6 +104,29 @@ final class Lifecycle {
     /** Sets whether the member's removal is asked for, and therefore no failure. */
     void leaving(boolean now) {
         leaving = now;
+    }
+
+    /**
+     * Lets the member record for its next start how far it has got with leaving, and waits uninterruptibly. One that has stopped because of
+     * its removal has recorded that by itself.
+     */
+    @SuppressWarnings("unchecked") // the role of the service says what it takes
+    void recordDeparture(String state) {
+        CompletableFuture<Void> recorded = new CompletableFuture<>();
+        spawn("quoin-departure", () -> {
+            Launched member = running;
+            try {
+                if (member != null
+                        && member.service(Consumer.class.getName(), "(quoin.role=departure)") instanceof Consumer<?> record) {
+                    ((Consumer<String>) record).accept(state);
+                }
+            } catch (Exception e) {
+                LOG.debug("the member has stopped while it was told of its departure", e);
+            } finally {
+                recorded.complete(null);
+            }
+        });
+        recorded.join();
     }
 
     /** Waits uninterruptibly, and returns whether the member was removed. It throws if the member has ended for another reason. */

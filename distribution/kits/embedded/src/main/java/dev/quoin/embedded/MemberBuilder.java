@@ -335,9 +335,8 @@ public final class MemberBuilder {
             List<String> joined = launched.values("join").stream()
                     .filter(url -> !url.isBlank())
                     .toList();
-            DepartureFile departure = new DepartureFile(launched.dataDirectory());
             Lifecycle lifecycle = Lifecycle.start(installation, launched, host, transport::close);
-            return new EmbeddedMember(lifecycle, urls, clientSettings, transport::open, joined, departure);
+            return new EmbeddedMember(lifecycle, urls, clientSettings, transport::open, joined);
         } catch (Exception e) {
             launched.close();
             throw e;

@@ -218,6 +218,7 @@ class JoinTest extends ClusterFixture {
         MemberBuilder builder =
                 host.smallMember("a").join(etcd.endpoint()).flags("--wal-dir=" + directory.resolve("wal"));
         ready(builder).leave();
+        assertThat(directory.resolve("a/member/snap/departure")).hasContent("left");
         assertThat(failure(builder)).contains("removed");
         ready(builder.replace(true)).leave();
         // The process may die before it has recorded the outcome.

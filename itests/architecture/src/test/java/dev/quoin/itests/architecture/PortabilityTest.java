@@ -34,13 +34,11 @@ final class PortabilityTest {
     static List<Rule> rules() {
         return List.of(
                 Rule.of("FileModes", "PosixFilePermission|supportedFileAttributeViews"),
-                // The kits embed no library. The starter writes its files anew at each start, and nobody keeps
-                // DepartureFile open.
+                // The kits embed no library. The starter writes its files anew at each start.
                 Rule.of(
                         "FileOperations.rename or link",
                         "ATOMIC_MOVE|\\.renameTo\\(|Files\\.createLink\\(",
-                        "BundleFiles",
-                        "DepartureFile"),
+                        "BundleFiles"),
                 Rule.of(
                         "FileOperations.syncFile or syncDirectory",
                         "FileChannel\\.open\\([^,;{]*(,\\s*[\\w.]*READ)?\\)\\) \\{\\s*\\w+\\.force\\("),

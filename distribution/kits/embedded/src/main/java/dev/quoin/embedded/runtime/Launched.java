@@ -66,10 +66,6 @@ public final class Launched {
         return (CompletableFuture<?>) invoke("retirement");
     }
 
-    public Path dataDirectory() throws Exception {
-        return (Path) invoke("dataDirectory");
-    }
-
     public void start() throws Exception {
         invoke("start");
     }
