@@ -57,7 +57,9 @@ class OtherHistoryTest {
             assertThat(holder.stop()).isZero();
             Output done = Etcdutl.run(rebuild);
             assertThat(done.status()).as(done.text()).isZero();
-            assertThat(Etcdutl.run(rebuild).text()).containsPattern("Start member [0-9a-f]+ to install");
+            assertThat(Etcdutl.run(rebuild[0], rebuild[1], rebuild[2], "--from=" + holder.endpoint()).text())
+                    .as("a second rebuild, while the new member has no name")
+                    .containsPattern("member [0-9a-f]+ .* is not running");
             holder.launch().await("its readiness", () -> pages.isReady(holder));
             assertThat(holder.print("get", "p", "--prefix")).isEqualTo("plum\nblue\n");
             assertThat(KeptData.get(holder, "pear")).isEqualTo("green");
