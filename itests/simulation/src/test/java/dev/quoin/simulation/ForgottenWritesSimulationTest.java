@@ -42,7 +42,8 @@ class ForgottenWritesSimulationTest extends ListScenarios {
         copy(2).loseDisk(100);
         copy(1).touch(FORCE);
         copies.awaitAllVoting();
-        assertThat(copy(0).disk().exists(Path.of("/data/member.given-up-1/wal"))).isTrue();
+        assertThat(copy(0).disk().exists(Path.of("/data/member.given-up-1/wal")))
+                .isTrue();
     }
 
     private void forgetWrites(long seed) throws IOException {

@@ -19,8 +19,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,7 +225,10 @@ class MemberListScenariosTest extends ListScenarios {
                 .join();
         standby.commission(
                 world.machines().subList(0, 4).stream()
-                        .map(machine -> machine.name() + "=" + (machine == standby ? machine.peerUrl() : machine.address().namedUrl()))
+                        .map(machine -> machine.name() + "="
+                                + (machine == standby
+                                        ? machine.peerUrl()
+                                        : machine.address().namedUrl()))
                         .collect(Collectors.joining(",")),
                 "existing");
         copies.pass(10_000);

@@ -58,7 +58,8 @@ public final class ObsoleteData {
                             + " --join and --join-replace. To go on with this data, stop the other processes and delete "
                             + files.departurePath());
         }
-        boolean mayBeOnlyCopy = departure == Departure.GIVEN_UP || files.otherHistory().isPresent();
+        boolean mayBeOnlyCopy =
+                departure == Departure.GIVEN_UP || files.otherHistory().isPresent();
         Path kept = options.directory().root().resolve(mayBeOnlyCopy ? unusedName() : DataLayout.SET_ASIDE);
         move(kept);
         LOG.atWarn()

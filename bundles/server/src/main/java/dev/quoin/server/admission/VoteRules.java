@@ -150,7 +150,9 @@ final class VoteRules {
             return new Step.Add(learner, true);
         }
         // One more voter does not enlarge the quorum of an even number, so nothing waits for it while it catches up.
-        return view.own().voters().size() % 2 == 0 && isListed(view, newcomer) && rivals(view, newcomer).isEmpty()
+        return view.own().voters().size() % 2 == 0
+                        && isListed(view, newcomer)
+                        && rivals(view, newcomer).isEmpty()
                 ? new Step.Add(new ClusterMember(newcomer.id(), urls, false, newcomer.name(), List.of()), false)
                 : Obstacle.TOO_MANY_LEARNERS.with(Advice.describe(learners));
     }

@@ -132,7 +132,10 @@ public final class MembershipFiles {
                 files.set(DEPARTURE, state.isEmpty() ? null : state + "\n");
             }
         } catch (IOException e) {
-            LOG.warn("cannot write {}; delete the data directory before the member joins again: {}", departurePath(), e.toString());
+            LOG.warn(
+                    "cannot write {}; delete the data directory before the member joins again: {}",
+                    departurePath(),
+                    e.toString());
         }
     }
 

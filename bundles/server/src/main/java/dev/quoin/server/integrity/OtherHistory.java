@@ -31,11 +31,7 @@ final class OtherHistory implements Runnable {
     /** Touched only by the timer's thread. */
     private boolean told;
 
-    OtherHistory(
-            Integrity.State state,
-            Integrity.Paths paths,
-            MembershipFiles files,
-            Consumer<String> standApart) {
+    OtherHistory(Integrity.State state, Integrity.Paths paths, MembershipFiles files, Consumer<String> standApart) {
         this.conflicts = paths.loop().conflicts();
         this.membership = state.membership();
         this.keyValues = state.keyValues();

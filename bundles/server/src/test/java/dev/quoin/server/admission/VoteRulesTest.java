@@ -121,7 +121,8 @@ class VoteRulesTest {
     void v8AddsAListedVoterWhereNoLearnerCanBeAddedAndTheQuorumStaysAsLarge() {
         addLearner(learner(4));
         Stream.of(m1, m2).forEach(node -> node.members.removeIf(member -> member.id() == id(3)));
-        assertThat(((Step.Add) m1.askedBy(m3.empty(), m2, m4)).member().learner()).isTrue();
+        assertThat(((Step.Add) m1.askedBy(m3.empty(), m2, m4)).member().learner())
+                .isTrue();
         assertThat(((Step.Add) m1.askedBy(m3, m2)).member().learner()).isFalse();
         assertThat(obstacle(m1.askedBy(m3, m2.listing(1, 2)))).isEqualTo(Obstacle.TOO_MANY_LEARNERS);
 

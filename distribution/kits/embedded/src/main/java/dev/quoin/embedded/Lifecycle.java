@@ -117,7 +117,8 @@ final class Lifecycle {
             Launched member = running;
             try {
                 if (member != null
-                        && member.service(Consumer.class.getName(), "(quoin.role=departure)") instanceof Consumer<?> record) {
+                        && member.service(Consumer.class.getName(), "(quoin.role=departure)")
+                                instanceof Consumer<?> record) {
                     ((Consumer<String>) record).accept(state);
                 }
             } catch (Exception e) {

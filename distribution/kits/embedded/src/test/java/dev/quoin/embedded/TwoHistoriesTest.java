@@ -36,7 +36,8 @@ class TwoHistoriesTest extends ClusterFixture {
         assertThat(await(a.failure())).hasMessageContaining("another history");
         assertThat(failure(founder))
                 .contains("another history", "--join-replace")
-                .containsPattern("This member is a at http.* and revision 2. The other side is [bc] at http.* and revision 2");
+                .containsPattern(
+                        "This member is a at http.* and revision 2. The other side is [bc] at http.* and revision 2");
         assertThat(Host.value(
                         ready(founder.join(c.clientUrls().get(0).toString()).replace(true)), "owner"))
                 .isEqualTo("old");

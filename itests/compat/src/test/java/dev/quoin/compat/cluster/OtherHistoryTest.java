@@ -57,7 +57,8 @@ class OtherHistoryTest {
             assertThat(holder.stop()).isZero();
             Output done = Etcdutl.run(rebuild);
             assertThat(done.status()).as(done.text()).isZero();
-            assertThat(Etcdutl.run(rebuild[0], rebuild[1], rebuild[2], "--from=" + holder.endpoint()).text())
+            assertThat(Etcdutl.run(rebuild[0], rebuild[1], rebuild[2], "--from=" + holder.endpoint())
+                            .text())
                     .as("a second rebuild, while the new member has no name")
                     .containsPattern("member [0-9a-f]+ .* is not running");
             holder.launch().await("its readiness", () -> pages.isReady(holder));
@@ -69,7 +70,9 @@ class OtherHistoryTest {
     private void saveSnapshot(Server holder, String name) throws IOException {
         Path file = directory.resolve(name);
         holder.print("snapshot", "save", file.toString());
-        assertThat(Files.readString(file, ISO_8859_1).contains("green")).as("the write is in %s", file).isTrue();
+        assertThat(Files.readString(file, ISO_8859_1).contains("green"))
+                .as("the write is in %s", file)
+                .isTrue();
     }
 
     private void forgetAWrite(Server holder, Server absent, Server forgetful) throws IOException {

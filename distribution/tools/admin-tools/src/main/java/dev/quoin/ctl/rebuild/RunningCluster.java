@@ -68,7 +68,9 @@ final class RunningCluster implements AutoCloseable {
     List<Member> members() {
         return listed.getMembersList().stream()
                 .map(member -> member.getName().isEmpty()
-                        ? member.toBuilder().setName(Long.toHexString(member.getID())).build()
+                        ? member.toBuilder()
+                                .setName(Long.toHexString(member.getID()))
+                                .build()
                         : member)
                 .toList();
     }
