@@ -113,7 +113,7 @@ final class BundleMember implements Member, GatedMember, AutoCloseable {
     @Override
     public boolean filterSettingsReserved() throws MemberException {
         EtcdServer server = supervisor.status().running();
-        if (server == null || !server.ready()) {
+        if (server == null || !server.answers()) {
             throw new MemberException(EtcdError.STOPPED);
         }
         return server.services().auth().service().filterSettingsReserved();
