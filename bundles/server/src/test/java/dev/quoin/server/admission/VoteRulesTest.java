@@ -119,8 +119,9 @@ class VoteRulesTest {
 
     @Test
     void v8AddsAListedVoterWhereNoLearnerCanBeAddedAndTheQuorumStaysAsLarge() {
-        addLearner(learner(4));
-        Stream.of(m1, m2).forEach(node -> node.members.removeIf(member -> member.id() == id(3)));
+        m4.id = 4;
+        addLearner(new ClusterMember(4, List.of(url(4)), true, "m4", List.of()));
+        Stream.of(m1, m2, m4).forEach(node -> node.members.removeIf(member -> member.id() == id(3)));
         assertThat(((Step.Add) m1.askedBy(m3.empty(), m2, m4)).member().learner())
                 .isTrue();
         assertThat(((Step.Add) m1.askedBy(m3, m2)).member().learner()).isFalse();
