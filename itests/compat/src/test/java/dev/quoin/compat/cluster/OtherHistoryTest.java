@@ -46,8 +46,12 @@ class OtherHistoryTest {
             saveSnapshot(holder, "before.db");
 
             List<Server> all = List.of(holder, other, cluster.member(2));
-            all.forEach(Server::stop);
-            all.forEach(Server::launch);
+            for (Server member : all) {
+                member.stop();
+            }
+            for (Server member : all) {
+                member.launch();
+            }
             other.awaitHealthy();
             holder.await("its verdict", () -> pages.ready(holder).contains("has another history than its cluster"));
             saveSnapshot(holder, "after.db");
