@@ -62,7 +62,7 @@ record MemberHealth(EtcdServer member) implements Health {
     @Override
     public Optional<String> membershipProblem() {
         return Optional.of(member.services().automatic())
-                .filter(AutomaticMembership::isActive)
+                .filter(membership -> membership.isActive() || apart())
                 .map(AutomaticMembership::problem);
     }
 
