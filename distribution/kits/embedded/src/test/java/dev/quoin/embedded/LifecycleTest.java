@@ -94,6 +94,7 @@ class LifecycleTest {
     }
 
     @Test
+    @SuppressWarnings("try") // the test closes the member while the writers run
     void closeAnswersTheWritesThatOtherClientsHaveInFlight() throws Exception {
         MemberBuilder builder = host.smallMember("a").clientUrls(Host.freeUrl());
         Writers<String> writers;
