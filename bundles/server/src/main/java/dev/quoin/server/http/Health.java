@@ -17,7 +17,7 @@ public interface Health {
 
     boolean learner();
 
-    /** For a member with {@code --members} or {@code --join}: why the cluster cannot count on its vote, or the empty string. */
+    /** For a member that is apart, or has {@code --members} or {@code --join}: why the cluster cannot count on its vote, or the empty string. */
     Optional<String> membershipProblem();
 
     /** Names the voters that {@code --members} does not list, and the listed members with other data; else the empty string. */
