@@ -160,6 +160,11 @@ final class ClusterController {
         }
         Map<String, PersistentVolumeClaim> claims = objects.owned(objects.labeled(PersistentVolumeClaim.class));
         claims.values().removeIf(HasMetadata::isMarkedForDeletion);
+        // Before any step, so that a new member has the history before an old one leaves.
+        restores.copyHistory(
+                cluster,
+                Stream.<HasMetadata>concat(pods.values().stream(), claims.values().stream())
+                        .toList());
         if (predatesSecurityDefaults(cluster, pods, claims)) {
             objects.annotate(cluster, Map.of(Labels.SECURITY_DEFAULTS, "false"));
             return AFTER_STEP;

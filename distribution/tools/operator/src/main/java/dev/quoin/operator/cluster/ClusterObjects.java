@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the Kubernetes objects of one cluster, directly at the API server. */
@@ -76,6 +78,13 @@ public final class ClusterObjects {
         return owned;
     }
 
+    /** The pods and claims that the cluster owns or will adopt, but not those of a deleted cluster of its name. */
+    public List<HasMetadata> members() {
+        return Stream.<HasMetadata>concat(labeled(Pod.class).stream(), labeled(PersistentVolumeClaim.class).stream())
+                .filter(object -> owns(object) || (isMember(object) && isOrphan(object)))
+                .toList();
+    }
+
     static boolean isMember(HasMetadata object) {
         return object.getMetadata()
                 .getName()
@@ -112,6 +121,13 @@ public final class ClusterObjects {
 
     public void annotate(HasMetadata object, Map<String, String> annotations) {
         patchMetadata(object, Map.of("annotations", annotations));
+    }
+
+    /** Fails if the object has changed since it was read. */
+    public void annotateUnchanged(HasMetadata object, Map<String, String> annotations) {
+        patchMetadata(
+                object,
+                Map.of("resourceVersion", object.getMetadata().getResourceVersion(), "annotations", annotations));
     }
 
     /** Takes a claim out of the cluster, so that neither the operator nor the cluster's deletion deletes it. */

@@ -91,7 +91,7 @@ public final class Labels {
     }
 
     /** Empty if it is not set. */
-    static String annotation(HasMetadata object, String key) {
+    public static String annotation(HasMetadata object, String key) {
         Map<String, String> annotations = object.getMetadata().getAnnotations();
         return annotations == null ? "" : annotations.getOrDefault(key, "");
     }

@@ -1,13 +1,18 @@
 package dev.quoin.operator.restore;
 
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The restores with a {@code spec.id} that have claimed one cluster, oldest first. The cluster keeps them in an annotation. */
+/** The restores with a {@code spec.id} that have claimed one cluster, oldest first. See {@link RestoreHistory}. */
 record RestoreIds(List<Entry> entries) {
     /** With IDs of 63 characters these take half of the 256 KiB that an object's annotations may have. */
     static final int ENTRIES_MAX = 1000;
@@ -28,6 +33,20 @@ record RestoreIds(List<Entry> entries) {
                 .filter(fields -> fields.length == 3)
                 .map(fields -> new Entry(fields[0], fields[1], fields[2]))
                 .toList());
+    }
+
+    /** Where copies differ about a restore, a success counts, and otherwise the later copy. */
+    static RestoreIds merge(List<RestoreIds> copies) {
+        Map<String, Entry> byId = new LinkedHashMap<>();
+        copies.stream()
+                .flatMap(copy -> copy.entries().stream())
+                .forEach(entry -> byId.merge(
+                        entry.id(), entry, (known, next) -> known.state().equals(SUCCEEDED) ? known : next));
+        return newest(List.copyOf(byId.values()));
+    }
+
+    private static RestoreIds newest(List<Entry> all) {
+        return new RestoreIds(all.subList(Math.max(0, all.size() - ENTRIES_MAX), all.size()));
     }
 
     String annotation() {
@@ -56,11 +75,24 @@ record RestoreIds(List<Entry> entries) {
                 + "; to restore now, give a new id");
     }
 
+    /** Refuses a restore that may have lost its ID: the API server drops the field if the CRD is older than 1.4.0. */
+    static void requireField(KubernetesClient kubernetes, EtcdRestore restore) throws IOException {
+        PatchContext dryRun = new PatchContext.Builder()
+                .withPatchType(PatchType.JSON_MERGE)
+                .withDryRun(List.of("All"))
+                .build();
+        EtcdRestore tried = kubernetes.resource(restore).patch(dryRun, "{\"spec\":{\"id\":\"dry-run\"}}");
+        if (!tried.getSpec().has("id")) {
+            throw new IOException("spec.id: the installed CRD drops this field, so the restore may have run before;"
+                    + " update the CRDs with kubectl apply -f kubernetes/crds/, and create the EtcdRestore again");
+        }
+    }
+
     RestoreIds claimedBy(RestoreSpec spec, String uid) {
         List<Entry> next = new ArrayList<>(entries);
         next.removeIf(entry -> entry.id().equals(spec.id()));
         next.add(new Entry(spec.id(), spec.backupDigest(), uid));
-        return new RestoreIds(next.subList(Math.max(0, next.size() - ENTRIES_MAX), next.size()));
+        return newest(next);
     }
 
     RestoreIds releasedBy(String uid) {

@@ -146,6 +146,10 @@ final class RestoreRun {
         ClusterSpec clusterSpec = specOf(cluster);
         RestoreTarget target = new RestoreTarget(kubernetes, cluster);
         requireClaimable(target);
+        RestoreHistory history = target.history();
+        if (spec.id().isEmpty() && !history.ids().entries().isEmpty()) {
+            RestoreIds.requireField(kubernetes, restore);
+        }
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
         List<String> warnings = new ArrayList<>();
@@ -158,7 +162,7 @@ final class RestoreRun {
                 });
         Snapshot snapshot = fetched.snapshot();
         // Clients may have seen the revisions of an earlier restore of the same backup.
-        long revision = Math.max(snapshot.revision(), target.restoredRevision()) + spec.revisionBump();
+        long revision = Math.max(snapshot.revision(), history.revision()) + spec.revisionBump();
         try {
             if (revision > REVISION_MAX) {
                 throw new InvalidSpecException(
@@ -274,6 +278,7 @@ final class RestoreRun {
         MemberPods template = new MemberPods(target.cluster(), specOf(target.cluster()));
         String problem = pod == null ? "" : PodProblems.describe(pod).orElse("");
         if (pod == null) {
+            wanted.getMetadata().getAnnotations().putAll(target.history().annotations());
             target.recordPreviousClaims();
             List<String> retained = target.removeMembersExcept(List.of(planned.member()));
             if (!retained.isEmpty()) {

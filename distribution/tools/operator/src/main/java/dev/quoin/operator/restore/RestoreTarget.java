@@ -2,7 +2,6 @@ package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Strings;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.cluster.MemberPods;
@@ -30,12 +29,6 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
     /** The UID of the last restore that finished. */
     static final String RESTORED_BY = EtcdCluster.GROUP + "/restored-by";
 
-    /** The revision at which that restore started the cluster. */
-    static final String RESTORED_REVISION = EtcdCluster.GROUP + "/restored-revision";
-
-    /** See {@link RestoreIds}. */
-    static final String RESTORE_IDS = EtcdCluster.GROUP + "/restore-ids";
-
     /** The names of the cluster's claims before an unfinished restore; absent until that deletes the first pod. */
     static final String PREVIOUS_CLAIMS = EtcdCluster.GROUP + "/previous-claims";
 
@@ -52,25 +45,24 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
         return id.equals(annotation(RESTORED_BY));
     }
 
-    long restoredRevision() {
-        String revision = annotation(RESTORED_REVISION);
-        return revision.matches("\\d{1,18}") ? Long.parseLong(revision) : 0;
+    RestoreHistory history() {
+        return RestoreHistory.of(cluster, new ClusterObjects(kubernetes, cluster).members());
     }
 
     /** See {@link RestoreIds#haveRun}. */
     boolean hasRun(RestoreSpec spec) throws IOException {
-        return ids().haveRun(spec, claimedBy());
-    }
-
-    private RestoreIds ids() {
-        return RestoreIds.parse(annotation(RESTORE_IDS));
+        return history().ids().haveRun(spec, claimedBy());
     }
 
     void claim(String id, RestoreSpec spec) {
         ObjectNode metadata = unchanged();
         ObjectNode annotations = metadata.putObject("annotations").put(EtcdCluster.RESTORE_ANNOTATION, id);
+        // The members are about to leave with their copies.
+        RestoreHistory history = history();
+        history.annotations().forEach(annotations::put);
         if (!spec.id().isEmpty()) {
-            annotations.put(RESTORE_IDS, ids().claimedBy(spec, id).annotation());
+            annotations.put(
+                    RestoreHistory.IDS, history.ids().claimedBy(spec, id).annotation());
         }
         // A restore that takes over from an unfinished one has the same way back.
         if (claimedBy().isEmpty() && !claims().isEmpty()) {
@@ -167,14 +159,15 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
     /** Hands the cluster back to its reconciler, which adds the other members. */
     void release(String id, long revision, Instant now) {
         ObjectNode metadata = unchanged();
-        metadata.putObject("annotations")
+        ObjectNode annotations = metadata.putObject("annotations")
                 .put(RESTORED_BY, id)
-                .put(RESTORE_IDS, Strings.emptyToNull(ids().releasedBy(id).annotation()))
                 .put(EtcdCluster.RESTORED_AT_ANNOTATION, now.toString())
-                .put(RESTORED_REVISION, Long.toString(revision))
                 .putNull(PREVIOUS_CLAIMS)
                 .putNull(EtcdCluster.RESTORE_ANNOTATION);
-        patch(cluster, metadata);
+        RestoreHistory history = new RestoreHistory(history().ids().releasedBy(id), revision);
+        history.annotations().forEach(annotations::put);
+        EtcdCluster released = patch(cluster, metadata);
+        history.copyTo(kubernetes, released, new ClusterObjects(kubernetes, released).members());
     }
 
     /**
@@ -227,13 +220,12 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
                 .put("resourceVersion", cluster.getMetadata().getResourceVersion());
     }
 
-    private void patch(HasMetadata object, ObjectNode metadata) {
+    private <T extends HasMetadata> T patch(T object, ObjectNode metadata) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode().set("metadata", metadata);
-        kubernetes.resource(object).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+        return kubernetes.resource(object).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
     }
 
     private String annotation(String key) {
-        Map<String, String> annotations = cluster.getMetadata().getAnnotations();
-        return annotations == null ? "" : annotations.getOrDefault(key, "");
+        return Labels.annotation(cluster, key);
     }
 }

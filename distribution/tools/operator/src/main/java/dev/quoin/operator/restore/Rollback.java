@@ -4,7 +4,9 @@ import dev.quoin.operator.cluster.Restores;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.Events;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
 import java.util.Optional;
 
 /** The way back from a restore that failed or was deleted half-way, to the claims that the cluster had before. */
@@ -41,6 +43,11 @@ public record Rollback(KubernetesClient kubernetes, Events events) implements Re
         target.abandon();
         events.normal(cluster, "RestoreRolledBack", "The cluster goes back to its previous members");
         return "the restore was rolled back";
+    }
+
+    @Override
+    public void copyHistory(EtcdCluster cluster, List<HasMetadata> members) {
+        RestoreHistory.of(cluster, members).copyTo(kubernetes, cluster, members);
     }
 
     /** Includes a restore that has no plan yet: it has to see the request before that is cleared. */

@@ -3,6 +3,7 @@ package dev.quoin.operator.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.operator.model.ClusterStatus;
 import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.restore.Rollback;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
@@ -126,13 +127,27 @@ final class MockCluster {
                     new Events(client, "operator"),
                     clusterMetrics,
                     etcd,
-                    cluster -> "waiting for the restore",
+                    restores(),
                     () -> {
                         afterRead.run();
                         return Instant.now().plus(clockOffset);
                     });
         }
         return controller.reconcile(template);
+    }
+
+    private Restores restores() {
+        return new Restores() {
+            @Override
+            public String attend(EtcdCluster cluster) {
+                return "waiting for the restore";
+            }
+
+            @Override
+            public void copyHistory(EtcdCluster cluster, List<HasMetadata> members) {
+                new Rollback(client, new Events(client, "operator")).copyHistory(cluster, members);
+            }
+        };
     }
 
     /** Reconciles until a pass changes nothing. */

@@ -7,6 +7,7 @@ import dev.quoin.operator.plan.Findings.Alarm;
 import dev.quoin.operator.plan.MemberChecks;
 import dev.quoin.operator.plan.MemberChecks.Content;
 import dev.quoin.operator.plan.MemberChecks.Limit;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -89,6 +90,23 @@ final class RolloutTest extends ClusterFixture {
         rollOut(Limit.HEAP, 0, 0);
         assertThat(verbs()).containsExactly("learner", "promote");
         assertThat(cluster.ready().reason()).isEqualTo("RollingOut");
+    }
+
+    @Test
+    void restoresThatRelease140RecordedOutliveAllMembersAndTheManifest() {
+        Map<String, String> history = Map.of(
+                "etcd.database.coreos.com/restore-ids", "once:0123456789ab:succeeded",
+                "etcd.database.coreos.com/restored-revision", "1000000002");
+        cluster.edit(it -> it.getMetadata().setAnnotations(history));
+        cluster.pass();
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of()));
+        assertThat(running(NEW + ", " + CLAIMS)).doesNotContainAnyElementsOf(old);
+        assertThat(List.of(
+                        cluster.resource(),
+                        cluster.all(Pod.class).get(0),
+                        cluster.all(PersistentVolumeClaim.class).get(0)))
+                .allSatisfy(
+                        copy -> assertThat(copy.getMetadata().getAnnotations()).containsAllEntriesOf(history));
     }
 
     @Test

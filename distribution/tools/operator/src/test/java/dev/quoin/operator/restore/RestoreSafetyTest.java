@@ -218,6 +218,77 @@ final class RestoreSafetyTest extends RestoreFixture {
         assertRestored("r");
     }
 
+    @ParameterizedTest
+    @CsvSource({"replaced, pods", "replaced, persistentvolumeclaims", "orphaned, pods"})
+    void historyOutlivesTheManifest(String fate, String lost) throws IOException {
+        createWithId("first");
+        runToEnd("r");
+        String member = seed("r");
+        API.remove(lost + "/" + member);
+        if (fate.equals("replaced")) {
+            replaceCluster();
+        } else {
+            API.apply("PersistentVolumeClaim", member, "metadata: {ownerReferences: null}");
+            recreateCluster();
+        }
+        createWithId("first");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("message").asText()).contains("has already run");
+
+        createWithId("");
+        runToEnd("r");
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        replaceCluster();
+        createWithId("first");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("message").asText()).contains("has already run");
+    }
+
+    @Test
+    void idIsUsedUpIfTheManifestIsReplacedWhileTheFirstMemberStarts() throws IOException {
+        createWithId("first");
+        startSeed("r");
+        replaceCluster();
+        createWithId("first");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("reason").asText()).contains("give a new id");
+    }
+
+    @Test
+    void clusterThatWasDeletedWithItsDataIsRestoredAgainWhileItsMembersStillExist() throws IOException {
+        createWithId("first");
+        runToEnd("r");
+        recreateCluster();
+        createWithId("first");
+        runToEnd("r");
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(1_000_000_002);
+    }
+
+    @Test
+    void crdThatDropsIdsStopsARestoreOnlyIfTheClusterHasSome() throws IOException {
+        API.prune("id");
+        runToEnd("r");
+        assertRestored("r");
+        createWithId("first");
+        runToEnd("r");
+        List<String> pods = API.names("pods");
+        createWithId("");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("reason").asText()).contains("kubectl apply -f kubernetes/crds/");
+        assertThat(API.get("etcdrestores/r").at("/spec/id").asText()).isEmpty();
+        assertThat(API.names("pods")).isEqualTo(pods);
+    }
+
+    private static void replaceCluster() {
+        API.apply("EtcdCluster", "c", "metadata: {annotations: null}");
+    }
+
+    private static void recreateCluster() {
+        String spec = "spec: " + API.get("etcdclusters/c").path("spec");
+        API.remove("etcdclusters/c");
+        API.apply("EtcdCluster", "c", spec);
+    }
+
     private static void createWithId(String id) {
         API.remove("etcdrestores/r");
         createRestore("r");
