@@ -1,6 +1,5 @@
 package dev.quoin.archiver.bucket;
 
-import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
 import dev.quoin.archiver.store.ArchiveStore;
@@ -12,7 +11,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +26,6 @@ public final class Bucket implements ArchiveStore {
     public static final int PART_BYTES = 8 << 20;
 
     private static final int PAGES_MAX = 100_000;
-
-    /** Azure answers with 409 for a blob in its archive tier. */
-    private static final Set<Integer> DENIALS = Set.of(HTTP_FORBIDDEN, HTTP_CONFLICT);
 
     private final ObjectApi api;
     private final Duration retryDelay;
@@ -55,6 +50,15 @@ public final class Bucket implements ArchiveStore {
                     || compare(key, upload, e).filter(Existing::sameContent).isEmpty()) {
                 throw failure(e);
             }
+        }
+    }
+
+    @Override
+    public void create(String key, InputStream content) throws IOException {
+        try {
+            api.create(key, content);
+        } catch (IOException | RuntimeException e) {
+            throw e instanceof ConflictException conflict ? conflict : failure(e);
         }
     }
 
@@ -105,7 +109,7 @@ public final class Bucket implements ArchiveStore {
 
     @Override
     public boolean isDenial(IOException failure) {
-        return failure.getCause() instanceof Exception cause && DENIALS.contains(api.status(cause));
+        return failure.getCause() instanceof Exception cause && api.status(cause) == HTTP_FORBIDDEN;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quoin.archiver.bucket;
 
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.ConflictException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -45,6 +46,11 @@ interface ObjectApi {
 
     /** Like {@link #replace}, it sends a checksum, so that the store refuses content that was damaged on its way. */
     void put(String key, InputStream content) throws IOException;
+
+    /** As {@link ArchiveStore#create}. */
+    default void create(String key, InputStream content) throws IOException {
+        throw new ConflictException(key);
+    }
 
     /** As {@link ArchiveStore#replace}. */
     String replace(String key, byte[] content, String version) throws IOException;

@@ -132,12 +132,32 @@ public final class S3Store implements ObjectApi {
 
     @Override
     public void put(String key, InputStream content) throws IOException {
+        upload(key, content, this::commit);
+    }
+
+    @Override
+    public void create(String key, InputStream content) throws IOException {
+        try {
+            upload(key, content, request -> request.send("*"));
+        } catch (S3Exception e) {
+            if (CONDITION_FAILED.contains(e.statusCode())) {
+                throw new ConflictException(key);
+            }
+            throw e;
+        }
+    }
+
+    private void upload(String key, InputStream content, Committer committer) throws IOException {
         Deque<ByteString> first = new ArrayDeque<>(List.of(part(content)));
         if (first.element().size() < PART_BYTES) {
-            commit(ifNoneMatch -> putObject(key, first.element(), it -> it.ifNoneMatch(ifNoneMatch)));
+            committer.commit(ifNoneMatch -> putObject(key, first.element(), it -> it.ifNoneMatch(ifNoneMatch)));
         } else {
-            putParts(key, first, content);
+            putParts(key, first, content, committer);
         }
+    }
+
+    private interface Committer {
+        void commit(Commit request) throws IOException;
     }
 
     private interface Commit {
@@ -194,7 +214,8 @@ public final class S3Store implements ObjectApi {
     }
 
     /** @param first has the first part, and is emptied so that one part at a time is in memory */
-    private void putParts(String key, Deque<ByteString> first, InputStream content) throws IOException {
+    private void putParts(String key, Deque<ByteString> first, InputStream content, Committer committer)
+            throws IOException {
         String id = client.createMultipartUpload(
                         it -> it.bucket(bucket).key(key).contentType(CONTENT_TYPE))
                 .uploadId();
@@ -213,7 +234,7 @@ public final class S3Store implements ObjectApi {
                         .eTag();
                 parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             }
-            commit(ifNoneMatch -> client.completeMultipartUpload(it -> it.bucket(bucket)
+            committer.commit(ifNoneMatch -> client.completeMultipartUpload(it -> it.bucket(bucket)
                     .key(key)
                     .uploadId(id)
                     .ifNoneMatch(ifNoneMatch)

@@ -21,10 +21,19 @@ public interface ArchiveStore extends AutoCloseable {
     /** Stores all of the content durably, or changes nothing. */
     void put(String name, InputStream content) throws IOException;
 
+    /**
+     * As {@link #put}, for a name of which {@link #get} does not tell whether it exists. Only S3 has such names.
+     *
+     * @throws ConflictException unless the store knows that there is no such file
+     */
+    default void create(String name, InputStream content) throws IOException {
+        throw new ConflictException(name);
+    }
+
     /** Throws {@link java.io.FileNotFoundException} if there is no such file. */
     InputStream get(String name) throws IOException;
 
-    /** Returns whether a failure of {@link #get} is the store's final answer, and not an outage. */
+    /** Returns whether a failure is a refusal of access. That does not show that a file is missing. */
     default boolean isDenial(IOException failure) {
         return failure instanceof AccessDeniedException;
     }

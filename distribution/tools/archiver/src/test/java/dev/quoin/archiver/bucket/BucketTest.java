@@ -126,6 +126,19 @@ class BucketTest {
                 .hasSize(BucketConnection.ATTEMPTS_MAX);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void createReplacesNoObject(Vendor vendor) throws IOException {
+        open(vendor);
+        byte[] earlier = {1};
+        mock.objects.put("k", earlier);
+        for (int size : new int[] {2, Bucket.PART_BYTES + 1}) {
+            assertThatThrownBy(() -> bucket.create("k", new ByteArrayInputStream(new byte[size])))
+                    .isInstanceOf(ConflictException.class);
+        }
+        assertThat(mock.objects.get("k")).isEqualTo(earlier);
+    }
+
     @Test
     void keyWithAControlCharacterDoesNotSpoilAListing() throws IOException {
         open(Vendor.S3);
