@@ -23,8 +23,10 @@ spec:
     - {name: Revision, type: integer, jsonPath: .status.etcdRevision}
     - {name: Last Success, type: date, jsonPath: .status.lastSuccessDate}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+    - {name: Held, type: string, jsonPath: '.status.held[0]'}
     - {name: Path, type: string, jsonPath: .status.path, priority: 1}
     - {name: Reason, type: string, jsonPath: .status.Reason, priority: 1}
+    - {name: Message, type: string, jsonPath: .status.message, priority: 1}
     schema:
       openAPIV3Schema:
         description: A single, periodic or continuous backup of an etcd cluster.
@@ -108,7 +110,7 @@ spec:
                 items:
                   type: object
                   properties:
-                    type: {type: string, description: Ready or Failed.}
+                    type: {type: string, description: "Ready, Failed or Held."}
                     status: {type: string}
                     reason: {type: string}
                     message: {type: string}
@@ -126,6 +128,6 @@ spec:
               sha256: {type: string, description: Of that backup's file.}
               clusterID: {type: string, description: "Of the cluster that gave that backup, in hexadecimal."}
               held:
-                description: The paths of backups that are kept because the cluster may lack their data, highest revision first.
+                description: Up to 16 of the backups that are held in the store because the cluster may lack their data. Those that nobody has accepted come first, then the highest revisions.
                 type: array
                 items: {type: string}

@@ -68,7 +68,7 @@ final class BackupScenarioTest extends BackupFixture {
                         .equals("2"));
         awaitPhase("etcdbackup/example-hourly", "Succeeded");
         assertThat(s3.keys())
-                .filteredOn(key -> key.startsWith("etcd/"))
+                .filteredOn(key -> key.startsWith("etcd/") && !key.contains(".cluster-"))
                 .hasSize(3)
                 .contains(foreign);
         assertThat(kubectl("get", "etcdbackups")).containsPattern("example-hourly +S3 +3600 +Succeeded +11 ");

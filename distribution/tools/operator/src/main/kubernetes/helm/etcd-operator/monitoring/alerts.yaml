@@ -103,7 +103,7 @@ groups:
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: 'The cluster of backup {{ $labels.namespace }}/{{ $labels.name }} may have lost its data: its revision has fallen, or its ID has changed without a restore. status.held of the EtcdBackup names the last backup from before.'
+      summary: 'The cluster of backup {{ $labels.namespace }}/{{ $labels.name }} may have lost its data: its revision has fallen, or its ID has changed without a restore. The condition Held of the EtcdBackup names the last backup from before.'
 # Work that has stopped without an error. An alert on a series that has vanished ends after a day.
 - name: quoin-liveness
   rules:

@@ -26,11 +26,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Runs each EtcdBackup when it is due. Deleting one stops it and leaves its files. */
 @ControllerConfiguration(
@@ -125,6 +129,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
                 } finally {
                     slots.release();
                 }
+            } else if (backup.status().alert()) {
+                reviewHolds(backup, spec);
             }
             Duration least = BackupStatus.PENDING.equals(backup.status().phase()) ? POLL : PAUSE_MIN;
             return untilDue(backup, spec).map(delay -> delay.compareTo(least) < 0 ? least : delay);
@@ -190,8 +196,9 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             BackupRun.Saved saved = save(backup, spec, started);
             write(backup, backup.status().saved(saved, clock.instant()));
             events.normal(backup, "BackupSucceeded", "Saved and verified " + saved.path());
-            if (!saved.held().isEmpty()) {
-                events.warning(backup, "BackupHeld", EarlierHistories.warning(saved.held()));
+            String held = saved.holds().warning();
+            if (held != null) {
+                events.warning(backup, "BackupHeld", held);
             }
             if (saved.warning() != null) {
                 metrics.retentionFailed(backup);
@@ -232,7 +239,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             try {
                 paths.acquire(backup, spec);
                 BackupRun.Saved saved = new BackupRun(spec, store, transfer, work)
-                        .store(upload, histories(backup, spec, upload.taken.clusterId()));
+                        .store(upload, backup.status(), restoredAt(upload.taken.clusterId()));
                 upload.deleteFile();
                 return saved;
             } catch (IOException | InvalidSpecException | RuntimeException e) {
@@ -242,11 +249,41 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
         }
     }
 
-    private EarlierHistories histories(EtcdBackup backup, BackupSpec spec, String clusterId) {
-        Instant settledAt = Long.toHexString(spec.acceptedCluster()).equals(clusterId)
-                ? clock.instant()
-                : EarlierHistories.restoredAt(scope.list(kubernetes, EtcdCluster.class), clusterId);
-        return new EarlierHistories(spec.location(), backup.status(), clusterId, settledAt);
+    /** Ends the alert soon after a person has acted, also if no further backup is due. */
+    private void reviewHolds(EtcdBackup backup, BackupSpec spec) {
+        BackupStatus status = backup.status();
+        try (ArchiveStore store =
+                stores.open(spec.location(), backup.getMetadata().getNamespace())) {
+            Holds holds = new Holds(store, spec, status);
+            holds.read();
+            Holds.Summary summary = holds.summarize(
+                    status.clusterID(),
+                    Objects.requireNonNullElse(status.etcdRevision(), 0L),
+                    restoredAt(status.clusterID()));
+            // Without a listing, an empty summary does not show that the files are gone.
+            if (holds.listed() || !summary.paths().isEmpty()) {
+                write(backup, status.holding(summary, null, clock.instant()));
+            }
+        } catch (IOException e) {
+            events.warning(backup, "BackupHeld", "failed to review the held backups: " + Transfer.describe(e));
+        }
+    }
+
+    /** Returns when the EtcdCluster that has had this ID was last restored, or else the epoch. */
+    private Instant restoredAt(@Nullable String clusterId) {
+        for (EtcdCluster cluster : scope.list(kubernetes, EtcdCluster.class)) {
+            List<String> ids =
+                    cluster.getStatus() == null ? null : cluster.getStatus().clusterIDs();
+            Map<String, String> annotations = cluster.getMetadata().getAnnotations();
+            if (clusterId != null && ids != null && ids.contains(clusterId) && annotations != null) {
+                try {
+                    return Instant.parse(annotations.getOrDefault(EtcdCluster.RESTORED_AT_ANNOTATION, ""));
+                } catch (DateTimeParseException neverRestored) {
+                    return Instant.EPOCH;
+                }
+            }
+        }
+        return Instant.EPOCH;
     }
 
     private SnapshotSource.Taken takeSnapshot(EtcdConnection etcd, Transfer transfer) throws IOException {

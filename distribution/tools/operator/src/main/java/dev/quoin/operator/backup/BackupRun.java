@@ -2,6 +2,7 @@ package dev.quoin.operator.backup;
 
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.ConflictException;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -19,6 +20,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,19 +49,13 @@ final class BackupRun {
     /**
      * A verified backup.
      *
-     * @param held the paths of the backups whose data the cluster may lack
      * @param warning why older backups could not be deleted
      */
     record Saved(
             String path,
             SnapshotSource.Taken taken,
-            List<String> held,
-            @Nullable String warning) {
-        @Nullable
-        String message() {
-            return held.isEmpty() ? warning : EarlierHistories.warning(held) + (warning == null ? "" : "; " + warning);
-        }
-    }
+            Holds.Summary holds,
+            @Nullable String warning) {}
 
     BackupRun(BackupSpec spec, ArchiveStore store, Transfer transfer, WorkDirectory work) {
         this.work = work;
@@ -93,104 +89,123 @@ final class BackupRun {
         }
     }
 
-    Saved store(PendingUploads.Upload upload, EarlierHistories histories) throws StoreException {
-        Snapshot snapshot = upload.taken.snapshot();
+    /** @param restoredAt when the snapshot's cluster was last restored */
+    Saved store(PendingUploads.Upload upload, BackupStatus previous, Instant restoredAt) throws StoreException {
+        SnapshotSource.Taken taken = upload.taken;
+        long revision = taken.snapshot().revision();
         BackupSeries series = new BackupSeries(spec.location().key());
-        String key = spec.periodic() ? series.name(snapshot.revision(), upload.time) : series.key();
+        String key = spec.periodic() ? series.name(revision, upload.time) : series.key();
+        Holds holds = new Holds(store, spec, previous);
         try {
-            if (!upload.stored) {
-                if (!spec.periodic() && upload.setAside.isEmpty()) {
-                    upload.setAside = setAsideHigher(series, upload);
-                }
-                put(key, snapshot);
-                upload.stored = true;
+            holds.read();
+            if (upload.setAside != null) {
+                holds.hold(upload.setAside);
             }
+            if (!upload.stored && spec.periodic()) {
+                holds.holdEarlierHistories(key, taken);
+                holds.recordCluster(taken.clusterId(), upload.time.minusSeconds(1));
+                put(key, taken.snapshot());
+            } else if (!upload.stored) {
+                replace(series, upload, holds);
+            }
+            upload.stored = true;
             readBack(key, upload);
+            Holds.Summary summary = holds.summarize(taken.clusterId(), revision, restoredAt);
+            return new Saved(spec.location().path(key), taken, summary, retain(holds, key, revision));
         } catch (IOException e) {
             throw new StoreException(e);
         }
-        return spec.periodic()
-                ? retain(series, key, upload.taken, histories)
-                : new Saved(spec.location().path(key), upload.taken, upload.setAside, null);
     }
 
     private void put(String key, Snapshot snapshot) throws IOException {
-        transfer.begin("uploading the snapshot");
-        try (InputStream content = transfer.counted(Files.newInputStream(snapshot.file()))) {
+        try (InputStream content = uploading(snapshot)) {
             store.put(key, content);
         }
     }
 
-    /** Copies the file that a single backup replaces, if that has a higher revision. Returns the copy's path, or none. */
-    private List<String> setAsideHigher(BackupSeries series, PendingUploads.Upload upload) throws IOException {
+    private InputStream uploading(Snapshot snapshot) throws IOException {
+        transfer.begin("uploading the snapshot");
+        return transfer.counted(Files.newInputStream(snapshot.file()));
+    }
+
+    /** Stores a single backup. It replaces only a file that it has read. */
+    private void replace(BackupSeries series, PendingUploads.Upload upload, Holds holds) throws IOException {
+        String key = series.key();
+        transfer.begin("reading the file that the backup replaces");
+        InputStream stored;
+        try {
+            stored = upload.setAside == null ? store.get(key) : null;
+        } catch (FileNotFoundException e) {
+            stored = null;
+        } catch (IOException e) {
+            // Without the right to list, S3 answers for a missing file as for one that it cannot give.
+            if (!store.isDenial(e) || (holds.listed() && store.list(key).contains(key))) {
+                throw unreadable(key, e);
+            }
+            try (InputStream content = uploading(upload.taken.snapshot())) {
+                store.create(key, content);
+                return;
+            } catch (ConflictException exists) {
+                throw unreadable(key, e);
+            }
+        }
+        if (stored != null) {
+            try (InputStream content = transfer.counted(stored)) {
+                setAside(content, series, upload, holds);
+            }
+        }
+        holds.recordCluster(upload.taken.clusterId(), upload.time);
+        put(key, upload.taken.snapshot());
+    }
+
+    private IOException unreadable(String key, IOException cause) {
+        return new IOException(
+                spec.location().path(key) + " is not replaced, because it cannot be read; make it readable, or choose"
+                        + " another path: " + Transfer.describe(cause),
+                cause);
+    }
+
+    /** Holds a copy of the file that a single backup replaces, if that is the last of another history. */
+    private void setAside(InputStream content, BackupSeries series, PendingUploads.Upload upload, Holds holds)
+            throws IOException {
         Path file = work.newFile();
         try {
-            transfer.begin("reading the file that the backup replaces");
-            InputStream stored;
-            try {
-                stored = store.get(series.key());
-            } catch (IOException e) {
-                // Without the right to list, a bucket answers for a missing file as for a forbidden one.
-                if (e instanceof FileNotFoundException || store.isDenial(e)) {
-                    return List.of();
-                }
-                throw e;
-            }
-            try (InputStream content = transfer.counted(stored);
-                    OutputStream out = Files.newOutputStream(file)) {
+            try (OutputStream out = Files.newOutputStream(file)) {
                 content.transferTo(out);
             }
-            Snapshot replaced;
-            try {
-                replaced = Snapshot.verify(file, transfer);
-            } catch (IOException e) {
-                if (e.getCause() instanceof DamagedImageException) {
-                    return List.of();
+            Snapshot replaced = Snapshot.verify(file, transfer);
+            if (replaced.revision() > upload.taken.snapshot().revision() || holds.isAnother(upload.taken.clusterId())) {
+                String copy = series.name(replaced.revision(), upload.time);
+                put(copy, replaced);
+                if (!Snapshot.sha256(transfer.counted(store.get(copy))).equals(replaced.sha256())) {
+                    throw new IOException(spec.location().path(copy) + " differs from the file that it is a copy of");
                 }
+                holds.hold(copy);
+                upload.setAside = copy;
+            }
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof DamagedImageException)) {
                 throw e;
             }
-            if (replaced.revision() <= upload.taken.snapshot().revision()) {
-                return List.of();
-            }
-            String copy = series.name(replaced.revision(), upload.time);
-            put(copy, replaced);
-            if (!Snapshot.sha256(transfer.counted(store.get(copy))).equals(replaced.sha256())) {
-                throw new IOException(spec.location().path(copy) + " differs from the file that it is a copy of");
-            }
-            return List.of(spec.location().path(copy));
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
-    /** Deletes the oldest files. Those that are held or have a higher revision stay, and do not count for {@code maxBackups}. */
-    private Saved retain(BackupSeries series, String key, SnapshotSource.Taken taken, EarlierHistories histories) {
-        long revision = taken.snapshot().revision();
-        String warning = null;
-        List<String> held = paths(histories.held(histories.known(), revision));
+    /** Deletes the oldest files, or returns why not. Those with a higher revision stay, and do not count for {@code maxBackups}. */
+    private @Nullable String retain(Holds holds, String key, long revision) {
         try {
-            // The new backup stays even if others have later times, as after a correction of the clock.
-            List<BackupSeries.File> others = series.newestFirst(store).stream()
-                    .filter(file -> !file.name().equals(key))
-                    .toList();
-            List<BackupSeries.File> kept = histories.held(others, revision);
-            held = paths(kept);
-            if (spec.maxBackups() > 0) {
-                expire(others.stream()
-                        .filter(file -> file.revision() <= revision && !kept.contains(file))
+            if (spec.periodic() && spec.maxBackups() > 0) {
+                expire(holds.unheld(key).stream()
+                        .filter(file -> file.revision() <= revision)
                         .skip(spec.maxBackups() - 1)
                         .map(BackupSeries.File::name)
                         .toList());
             }
+            return null;
         } catch (IOException e) {
-            // A backup that deletes nothing needs no right to list.
-            warning = spec.maxBackups() == 0 ? null : "failed to delete old backups: " + Transfer.describe(e);
+            return "failed to delete old backups: " + Transfer.describe(e);
         }
-        return new Saved(spec.location().path(key), taken, held, warning);
-    }
-
-    private List<String> paths(List<BackupSeries.File> files) {
-        return files.stream().map(file -> spec.location().path(file.name())).toList();
     }
 
     private void readBack(String key, PendingUploads.Upload upload) throws IOException {

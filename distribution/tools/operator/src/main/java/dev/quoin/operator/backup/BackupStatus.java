@@ -3,14 +3,19 @@ package dev.quoin.operator.backup;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.common.base.Strings;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.operator.runtime.Conditions;
 import io.fabric8.kubernetes.api.model.Condition;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownedPath see {@link PathOwners}
  * @param timeline the one that a continuous backup writes
  * @param encryptionKey the ID of the public key with which it writes
- * @param held the paths of the backups whose data the cluster may lack; see {@link EarlierHistories}
+ * @param held a view of the {@link Holds} in the store
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -54,6 +59,9 @@ public record BackupStatus(
     static final String RUNNING = "Running";
     static final String SUCCEEDED = "Succeeded";
     static final String FAILED = "Failed";
+
+    /** The condition of a backup with holds: true until they are accepted. Unlike {@code held}, the CRD of 1.3.0 keeps it. */
+    private static final String HELD = "Held";
 
     static final BackupStatus EMPTY = new BackupStatus(
             PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
@@ -104,25 +112,61 @@ public record BackupStatus(
 
     BackupStatus saved(BackupRun.Saved saved, Instant now) {
         return new BackupStatus(
-                SUCCEEDED,
-                true,
-                null,
-                null,
-                saved.message(),
-                observedGeneration,
-                lastExecutionDate,
-                ownedPath,
-                null,
-                null,
-                saved.taken().etcdVersion(),
-                saved.taken().snapshot().revision(),
-                date(now),
-                saved.path(),
-                saved.taken().snapshot().size(),
-                saved.taken().snapshot().sha256(),
-                saved.taken().clusterId(),
-                saved.held().isEmpty() ? null : saved.held(),
-                conditions);
+                        SUCCEEDED,
+                        true,
+                        null,
+                        null,
+                        null,
+                        observedGeneration,
+                        lastExecutionDate,
+                        ownedPath,
+                        null,
+                        null,
+                        saved.taken().etcdVersion(),
+                        saved.taken().snapshot().revision(),
+                        date(now),
+                        saved.path(),
+                        saved.taken().snapshot().size(),
+                        saved.taken().snapshot().sha256(),
+                        saved.taken().clusterId(),
+                        held,
+                        conditions)
+                .holding(saved.holds(), saved.warning(), now);
+    }
+
+    BackupStatus holding(Holds.Summary holds, @Nullable String warning, Instant now) {
+        String text =
+                Stream.of(holds.warning(), warning).filter(Objects::nonNull).collect(Collectors.joining("; "));
+        List<Condition> next = new ArrayList<>(withoutHold());
+        if (!holds.paths().isEmpty()) {
+            next.add(new Conditions(conditions, observedGeneration, now)
+                    .condition(
+                            HELD,
+                            holds.alert(),
+                            holds.alert() ? "DataMayBeLost" : "Accepted",
+                            holds.paths().get(0)));
+        }
+        return with(Strings.emptyToNull(text), holds.paths().isEmpty() ? null : holds.paths(), next);
+    }
+
+    /** Empty without holds, and in a status of 1.4.0. */
+    Optional<Condition> hold() {
+        return Stream.ofNullable(conditions)
+                .flatMap(List::stream)
+                .filter(it -> HELD.equals(it.getType()))
+                .findFirst();
+    }
+
+    /** Whether there is a hold that nobody has accepted. */
+    boolean alert() {
+        return hold().map(it -> "True".equals(it.getStatus())).orElse(held != null);
+    }
+
+    private List<Condition> withoutHold() {
+        return Stream.ofNullable(conditions)
+                .flatMap(List::stream)
+                .filter(it -> !HELD.equals(it.getType()))
+                .toList();
     }
 
     /** That of a continuous backup, whose last success is the newest point that can be restored. */
@@ -148,7 +192,7 @@ public record BackupStatus(
                 null,
                 null,
                 null,
-                conditions);
+                withoutHold());
     }
 
     /** Brings the conditions up to date with the other fields. */
@@ -158,12 +202,20 @@ public record BackupStatus(
         boolean attempting = lastExecutionDate != null && (PENDING.equals(phase) || RUNNING.equals(phase));
         boolean ready = succeeded && (!attempting || next.held(Conditions.READY));
         String failure = !attempting || next.held(Conditions.FAILED) ? reason : null;
+        return with(
+                message,
+                held,
+                Stream.concat(next.of(ready, failure, phase, message).stream(), hold().stream())
+                        .toList());
+    }
+
+    private BackupStatus with(@Nullable String text, @Nullable List<String> paths, List<Condition> next) {
         return new BackupStatus(
                 phase,
                 succeeded,
                 reason,
                 failures,
-                message,
+                text,
                 observedGeneration,
                 lastExecutionDate,
                 ownedPath,
@@ -176,8 +228,8 @@ public record BackupStatus(
                 size,
                 sha256,
                 clusterID,
-                held,
-                next.of(ready, failure, phase, message));
+                paths,
+                next);
     }
 
     private BackupStatus attempt(

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,8 +30,9 @@ final class PendingUploads {
         /** Whether the file is in the store, and only has to be read back. */
         boolean stored;
 
-        /** The path of the copy that a single backup has made of the file that it replaces, if it has made one. */
-        List<String> setAside = List.of();
+        /** The name of the copy that a single backup has made of the file that it replaces, if it has made one. */
+        @Nullable
+        String setAside;
 
         Upload(EtcdBackup backup, SnapshotSource.Taken taken, Instant time) {
             this.taken = taken;

@@ -36,7 +36,7 @@ public record Conditions(
                 .isPresent();
     }
 
-    private Condition condition(String type, boolean holds, String reason, String message) {
+    public Condition condition(String type, boolean holds, String reason, String message) {
         String status = holds ? "True" : "False";
         return new ConditionBuilder()
                 .withType(type)

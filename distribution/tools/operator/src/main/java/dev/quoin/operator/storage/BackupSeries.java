@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,8 @@ public record BackupSeries(String key) {
 
     /** One backup, with the revision and the time that its name states. */
     public record File(String name, long revision, String time) {
+        public static final Comparator<File> BY_TIME = Comparator.comparing(File::time);
+
         /** Orders by revision, and then by time. */
         public static final Comparator<File> BY_REVISION =
                 Comparator.comparingLong(File::revision).thenComparing(File::time);
@@ -28,8 +31,13 @@ public record BackupSeries(String key) {
         }
     }
 
+    /** What the names of the files, and of the records beside them, start with. */
+    public String prefix() {
+        return key + "_v";
+    }
+
     public String name(long revision, Instant time) {
-        return key + "_v" + revision + "_" + TIME.format(time);
+        return prefix() + revision + "_" + TIME.format(time);
     }
 
     /** Empty if the name is not of this series. */
@@ -43,11 +51,13 @@ public record BackupSeries(String key) {
 
     /** The stored files of this series and no others, newest first. Time decides: a restore can lower the revision. */
     public List<File> newestFirst(ArchiveStore store) throws IOException {
-        return store.list(key + "_v").stream()
+        return newestFirst(store.list(prefix()));
+    }
+
+    public List<File> newestFirst(Collection<String> names) {
+        return names.stream()
                 .flatMap(name -> parse(name).stream())
-                .sorted(Comparator.comparing(File::time)
-                        .thenComparingLong(File::revision)
-                        .reversed())
+                .sorted(File.BY_TIME.thenComparingLong(File::revision).reversed())
                 .toList();
     }
 }

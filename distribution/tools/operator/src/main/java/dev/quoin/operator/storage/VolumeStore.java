@@ -53,7 +53,8 @@ final class VolumeStore implements ArchiveStore {
 
     @Override
     public InputStream get(String key) throws IOException {
-        if (!Files.isRegularFile(root.resolve(key))) {
+        // A file whose attributes cannot be read is not missing.
+        if (Files.notExists(root.resolve(key)) || Files.isDirectory(root.resolve(key))) {
             throw new FileNotFoundException(key + " does not exist");
         }
         return Files.newInputStream(root.resolve(key));
@@ -62,11 +63,11 @@ final class VolumeStore implements ArchiveStore {
     @Override
     public void list(String prefix, Consumer<String> each) throws IOException {
         String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
-        if (Files.isDirectory(root.resolve(folder))) {
+        if (!Files.notExists(root.resolve(folder)) && !Files.isRegularFile(root.resolve(folder))) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
                 for (Path file : files) {
                     String key = folder + file.getFileName();
-                    if (key.startsWith(prefix) && Files.isRegularFile(file)) {
+                    if (key.startsWith(prefix) && !Files.isDirectory(file)) {
                         each.accept(key);
                     }
                 }

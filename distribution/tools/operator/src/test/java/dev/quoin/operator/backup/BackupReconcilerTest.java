@@ -13,6 +13,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.http.LoopbackServer.Request;
 import dev.quoin.itests.support.http.MockS3;
 import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.model.EtcdCluster;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +53,9 @@ final class BackupReconcilerTest {
     private static final MockS3 S3 = new MockS3();
     private static final String HOURLY = "{backupIntervalInSecond: 3600, maxBackups: 2}";
     private static final String OLD = "etcd/db_v2_2020-01-01-00:00:00";
+    private static final String ALERT = "_held{namespace=\"team\",name=\"b\"} 1";
+    private static final String NO_ALERT = "_held{namespace=\"team\",name=\"b\"} 0";
+    private static final Predicate<Request> LISTING = request -> request.query.containsKey("prefix");
 
     private static Server etcd;
     private static Server lagging;
@@ -137,7 +142,7 @@ final class BackupReconcilerTest {
         now = now.plus(Duration.ofMinutes(15));
         reconcile("b");
 
-        assertThat(S3.objects.keySet().stream().filter(key -> !others.contains(key)))
+        assertThat(files().stream().filter(key -> !others.contains(key)))
                 .containsExactly("etcd/db_v3_2030-01-02-03:04:05", "etcd/db_v3_2030-01-02-04:04:05");
         assertThat(S3.objects.keySet()).containsAll(others);
     }
@@ -146,14 +151,14 @@ final class BackupReconcilerTest {
     void aClusterThatIsCreatedAnewPushesOutNoBackupOfAHigherRevision() {
         create("b", HOURLY);
         backUpHourly(etcd, 3);
-        List<String> good = List.copyOf(S3.objects.keySet());
+        List<String> good = files();
         assertThat(status("b").has("message")).isFalse();
         assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 0");
 
         API.remove("etcdbackups/b");
         create("b", HOURLY);
         backUpHourly(lagging, 4);
-        assertThat(S3.objects.keySet()).containsAll(good).hasSize(4);
+        assertThat(files()).containsAll(good).hasSize(4);
         assertHeld("backups/" + good.get(1));
 
         // The revision of the new history passes that of the old.
@@ -163,34 +168,153 @@ final class BackupReconcilerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"restored", "accepted", "moved"})
-    void theLastBackupBeforeAChangeOfTheClustersIdIsHeldUntilAPersonActs(String act) {
+    @ValueSource(strings = {"restored", "accepted"})
+    void aPersonEndsTheAlertAboutAnotherClusterButNotTheHold(String act) {
         create("b", HOURLY);
         backUpHourly(etcd, 2);
         String id = status("b").path("clusterID").asText();
         String last = status("b").path("path").asText();
-        API.apply("EtcdBackup", "b", "status: {clusterID: abc}");
-        String restored = "{metadata: {annotations: {" + EtcdCluster.RESTORED_AT_ANNOTATION + ": '%s'}},"
-                + " status: {clusterIDs: ['" + id + "']}}";
-        API.apply("EtcdCluster", "c", restored.formatted(MockApiServer.START));
+        pretendAnotherCluster();
+        API.remove("etcdbackups/b");
+        create("b", HOURLY);
+        restored(id, MockApiServer.START);
         backUpHourly(etcd, 3);
         assertHeld(last);
-        assertThat(S3.objects).hasSize(3);
+        assertThat(files()).hasSize(3);
 
-        switch (act) {
-            case "restored" -> API.apply("EtcdCluster", "c", restored.formatted(now));
-            case "accepted" -> API.apply("EtcdBackup", "b", "spec: {backupPolicy: {acceptCluster: '" + id + "'}}");
-            default -> S3.objects.remove(last.substring("backups/".length()));
+        if (act.equals("restored")) {
+            restored(id, now);
+        } else {
+            API.apply("EtcdBackup", "b", "spec: {backupPolicy: {acceptCluster: '" + id + "'}}");
         }
-        backUpHourly(etcd, 1);
-        assertThat(status("b").has("held")).isFalse();
+        reconcile("b");
+        assertThat(metrics.text()).contains(NO_ALERT);
+
+        API.remove("etcdclusters/c");
+        API.remove("etcdbackups/b");
+        create("b", HOURLY);
+        backUpHourly(etcd, 3);
+        assertThat(status("b").path("held")).map(JsonNode::asText).containsExactly(last);
         assertThat(status("b").has("message")).isFalse();
-        assertThat(S3.objects).hasSize(2);
+        assertThat(metrics.text()).contains(NO_ALERT);
+        assertThat(files()).hasSize(3).contains(key(last));
+    }
+
+    @Test
+    void anAcceptedClusterThatLosesItsDataRaisesTheAlert() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        String accepted = status("b").path("path").asText();
+        String id = status("b").path("clusterID").asText();
+        pretendAnotherCluster();
+        API.apply("EtcdBackup", "b", "spec: {backupPolicy: {acceptCluster: '" + id + "'}}");
+        backUpHourly(etcd, 1);
+        assertThat(metrics.text()).contains(NO_ALERT);
+
+        String lost = "etcd/db_v4_2030-01-02-05:30:00";
+        S3.objects.put(lost, new byte[1]);
+        backUpHourly(etcd, 1);
+        assertHeld("backups/" + lost, accepted);
+    }
+
+    @Test
+    void aHoldAndItsAlertOutliveACrdThatDropsThem() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        String last = status("b").path("path").asText();
+        for (Server member : List.of(lagging, etcd, etcd, etcd)) {
+            API.apply("EtcdBackup", "b", "status: {held: null, clusterID: null}");
+            backUpHourly(member, 1);
+        }
+        API.apply("EtcdBackup", "b", "status: {held: null, clusterID: null}");
+        S3.refused = LISTING;
+        reconcile("b");
+        assertThat(metrics.text()).contains(ALERT);
+        assertThat(files()).contains(key(last));
+    }
+
+    @Test
+    void aHoldOfRelease14IsRecordedBeforeTheNextBackup() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        S3.objects.keySet().retainAll(files());
+        S3.objects.put(OLD, new byte[1]);
+        API.apply("EtcdBackup", "b", "status: {held: ['backups/" + OLD + "']}");
+        reconcile("b");
+
+        API.remove("etcdbackups/b");
+        create("b", HOURLY);
+        backUpHourly(etcd, 3);
+        assertHeld("backups/" + OLD);
+
+        S3.objects.remove(OLD + ".held");
+        backUpHourly(etcd, 1);
+        assertThat(files()).hasSize(2).doesNotContain(OLD);
+    }
+
+    @Test
+    void theLastBackupIsHeldAlsoIfAnotherHasALaterTime() {
+        create("b", "{backupIntervalInSecond: 3600}");
+        backUpHourly(etcd, 1);
+        String last = status("b").path("path").asText();
+        S3.objects.put("etcd/db_v1_2099-01-01-00:00:00", new byte[1]);
+        pretendAnotherCluster();
+        backUpHourly(etcd, 1);
+        assertThat(S3.objects).containsKey(key(last) + ".held");
+    }
+
+    @Test
+    void theHighestRevisionIsHeldAlsoIfAnEarlierReleaseHasStoredLowerOnesSince() {
+        String lost = "etcd/db_v9_2019-01-01-00:00:00";
+        S3.objects.put(lost, new byte[1]);
+        S3.objects.put(OLD, new byte[1]);
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        assertHeld("backups/" + lost);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noBackupOfAnotherClusterIsStoredBeforeTheHoldIsRecorded(boolean listingFails) {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        String last = status("b").path("path").asText();
+        pretendAnotherCluster();
+        API.remove("etcdbackups/b");
+        create("b", HOURLY);
+        S3.refused = listingFails ? LISTING : request -> request.path.endsWith(".held");
+        backUpHourly(etcd, 1);
+        assertThat(status("b").path("phase").asText()).isEqualTo("Failed");
+
+        S3.refused = request -> false;
+        backUpHourly(etcd, 3);
+        assertHeld(last);
+    }
+
+    @Test
+    void aBackupWhoseListingFailsLaterGoesOnAndDeletesNothing() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        S3.refused = LISTING;
+        backUpHourly(etcd, 2);
+        assertThat(files()).hasSize(3);
+        assertThat(API.events()).last().asString().startsWith("RetentionFailed");
+    }
+
+    @Test
+    void aWriteOnceBucketTakesAllRecords() {
+        S3.writeOnce = true;
+        create("b", "{backupIntervalInSecond: 3600}");
+        backUpHourly(etcd, 3);
+        assertThat(S3.objects).hasSize(4);
+        String last = status("b").path("path").asText();
+        backUpHourly(lagging, 2);
+        assertHeld(last);
     }
 
     @Test
     void aBackupWithoutRetentionAndTheRightToListStillWarns() {
-        S3.refused = request -> request.query.containsKey("prefix");
+        S3.refused = LISTING;
         create("b", "{backupIntervalInSecond: 3600}");
         backUpHourly(etcd, 2);
         String last = status("b").path("path").asText();
@@ -208,7 +332,7 @@ final class BackupReconcilerTest {
             reconcile("b");
             assertThat(status("b").path("succeeded").asBoolean()).isTrue();
         }
-        assertThat(S3.objects).containsOnlyKeys("etcd/db");
+        assertThat(files()).containsExactlyInAnyOrder("etcd/db");
         byte[] good = S3.objects.get("etcd/db");
 
         API.remove("etcdbackups/b");
@@ -218,6 +342,50 @@ final class BackupReconcilerTest {
         assertThat(S3.objects.get("etcd/db_v3_2030-01-02-04:04:05")).isEqualTo(good);
         assertThat(S3.objects.get("etcd/db")).isNotEqualTo(good);
         assertThat(directory.resolve("work")).isEmptyDirectory();
+
+        S3.objects.remove("etcd/db_v3_2030-01-02-04:04:05");
+        reconcile("b");
+        assertThat(status("b").has("held")).isFalse();
+        assertThat(metrics.text()).contains(NO_ALERT);
+    }
+
+    @Test
+    void aSingleBackupKeepsACopyOfAnotherClustersFile() {
+        create("b", "{}");
+        backUpHourly(lagging, 1);
+        API.remove("etcdbackups/b");
+        create("b", "{}");
+        backUpHourly(etcd, 1);
+        assertHeld("backups/etcd/db_v1_2030-01-02-05:04:05");
+
+        String id = status("b").path("clusterID").asText();
+        API.apply("EtcdBackup", "b", "spec: {backupPolicy: {acceptCluster: '" + id + "'}}");
+        reconcile("b");
+        assertThat(metrics.text()).contains(NO_ALERT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSingleBackupReplacesNoFileThatItIsRefused(boolean mayList) {
+        byte[] earlier = {1};
+        S3.objects.put("etcd/db", earlier);
+        List<String> methods = new CopyOnWriteArrayList<>();
+        S3.refused = request ->
+                methods.add(request.method) && request.method.equals("GET") && !(mayList && LISTING.test(request));
+        create("b", "{}");
+        reconcile("b");
+        assertThat(status("b").path("Reason").asText()).contains("backups/etcd/db is not replaced");
+        assertThat(S3.objects).containsOnlyKeys("etcd/db").containsValue(earlier);
+        // Some stores ignore the condition of a write.
+        assertThat(methods.contains("PUT")).isEqualTo(!mayList);
+    }
+
+    @Test
+    void aSingleBackupNeedsNoRightToWriteOtherNames() {
+        S3.refused = request -> request.method.equals("PUT") && !request.path.endsWith("etcd/db");
+        create("b", "{}");
+        reconcile("b");
+        assertThat(status("b").path("succeeded").asBoolean()).isTrue();
     }
 
     @Test
@@ -247,11 +415,37 @@ final class BackupReconcilerTest {
         }
     }
 
-    private void assertHeld(String path) {
-        assertThat(status("b").path("held")).map(JsonNode::asText).containsExactly(path);
-        assertThat(status("b").path("message").asText()).contains(path);
-        assertThat(API.events()).last().asString().startsWith("BackupHeld").contains(path);
-        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 1");
+    private void assertHeld(String... paths) {
+        assertThat(status("b").path("held")).map(JsonNode::asText).containsExactly(paths);
+        assertThat(status("b").path("message").asText()).contains(paths[0]);
+        assertThat(API.events()).last().asString().startsWith("BackupHeld").contains(paths[0]);
+        assertThat(metrics.text()).contains(ALERT);
+        assertThat(files()).contains(key(paths[0]));
+    }
+
+    /** Makes the store say that the backups so far are of another cluster. */
+    private static void pretendAnotherCluster() {
+        String record = S3.objects.ceilingKey("etcd/db_v0_");
+        S3.objects.put(record.replaceFirst("-\\w+$", "-abc"), S3.objects.remove(record));
+    }
+
+    private static void restored(String clusterId, Instant time) {
+        API.apply(
+                "EtcdCluster",
+                "c",
+                "{metadata: {annotations: {%s: '%s'}}, status: {clusterIDs: ['%s']}}"
+                        .formatted(EtcdCluster.RESTORED_AT_ANNOTATION, time, clusterId));
+    }
+
+    /** The keys without the operator's records. */
+    private static List<String> files() {
+        return S3.objects.keySet().stream()
+                .filter(key -> !key.matches(".*\\.(held|accepted|cluster-\\w+)"))
+                .toList();
+    }
+
+    private static String key(String path) {
+        return path.substring("backups/".length());
     }
 
     @Test
@@ -259,7 +453,7 @@ final class BackupReconcilerTest {
         S3.objects.put("etcd/db_v1_2099-01-01-00:00:00", new byte[1]);
         create("b", "{backupIntervalInSecond: 60, maxBackups: 1}");
         reconcile("b");
-        assertThat(S3.objects).containsOnlyKeys("etcd/db_v3_2030-01-02-03:04:05");
+        assertThat(files()).containsExactlyInAnyOrder("etcd/db_v3_2030-01-02-03:04:05");
     }
 
     @Test
@@ -271,14 +465,14 @@ final class BackupReconcilerTest {
         assertThat(reconcile("b")).contains(Duration.ofMinutes(1));
         assertThat(status("b").path("Reason").asText()).contains("differs from the snapshot");
         assertThat(status("b").has("lastSuccessDate")).isFalse();
-        assertThat(S3.objects).containsOnlyKeys(OLD);
+        assertThat(files()).containsExactlyInAnyOrder(OLD);
         assertThat(API.events()).singleElement().asString().startsWith("BackupFailed");
 
         S3.damage = bytes -> bytes;
         now = now.plusSeconds(60);
         reconcile("b");
         assertThat(status("b").has("Reason")).isFalse();
-        assertThat(S3.objects).containsOnlyKeys("etcd/db_v3_2030-01-02-03:05:05");
+        assertThat(files()).containsExactlyInAnyOrder("etcd/db_v3_2030-01-02-03:05:05");
     }
 
     @ParameterizedTest
@@ -293,7 +487,7 @@ final class BackupReconcilerTest {
             assertThat(operator.reconcile(read("b"))).contains(Duration.ofMinutes(minutes));
             snapshots.addAll(List.of(directory.resolve("work").toFile().list()));
             now = now.plus(Duration.ofMinutes(minutes));
-            S3.refused = request -> request.method.equals("GET");
+            S3.refused = request -> request.method.equals("GET") && !LISTING.test(request);
         }
         assertThat(snapshots).hasSize(1);
         assertThat(status("b").path("failures").asInt()).isEqualTo(3);
@@ -304,7 +498,7 @@ final class BackupReconcilerTest {
         operator.reconcile(read("b"));
         assertThat(status("b").path("phase").asText()).isEqualTo("Succeeded");
         assertThat(methods).containsOnly("GET");
-        assertThat(S3.objects).hasSize(1);
+        assertThat(files()).hasSize(1);
         assertThat(directory.resolve("work")).isEmptyDirectory();
         assertThat(metrics.text()).contains("_failing{namespace=\"team\",name=\"b\"} 0");
     }
@@ -328,7 +522,7 @@ final class BackupReconcilerTest {
         S3.refused = request -> request.path.endsWith(OLD);
         create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
         reconcile("b");
-        assertThat(S3.objects).containsOnlyKeys(OLD, "etcd/db_v3_2030-01-02-03:04:05");
+        assertThat(files()).containsExactlyInAnyOrder(OLD, "etcd/db_v3_2030-01-02-03:04:05");
         assertThat(metrics.text()).contains("_retention_failures_total{namespace=\"team\",name=\"b\"} 1");
     }
 
@@ -354,14 +548,14 @@ final class BackupReconcilerTest {
             API.apply("EtcdBackup", "older", "status: {ownedPath: null}");
             API.apply("EtcdBackup", "writer", "status: {ownedPath: null}");
         }
-        List<String> files = List.copyOf(S3.objects.keySet());
+        List<String> files = files();
 
         now = now.plus(Duration.ofHours(1));
         API.apply("EtcdBackup", "older", "spec: {s3: {path: backups/etcd/db}}");
         reconcile("older");
         assertThat(status("older").path("Reason").asText())
                 .isEqualTo("spec.s3.path: is also used by the periodic EtcdBackup team/writer; choose another path");
-        assertThat(S3.objects).containsOnlyKeys(files);
+        assertThat(files()).containsExactlyInAnyOrderElementsOf(files);
         reconcile("writer");
         assertThat(status("writer").path("path").asText()).endsWith("04:04:05");
 
@@ -378,7 +572,7 @@ final class BackupReconcilerTest {
         create("writer", HOURLY);
         reconcile("older");
         reconcile("writer");
-        assertThat(S3.objects).hasSize(1);
+        assertThat(files()).hasSize(1);
 
         API.apply("EtcdBackup", "writer", "spec: {etcdEndpoints: []}");
         API.apply("EtcdBackup", "older", "spec: {s3: {awsSecret: store}}");
@@ -415,7 +609,7 @@ final class BackupReconcilerTest {
         assertThat(S3.objects).isEmpty();
         API.apply("EtcdBackup", "b", "spec: {backupPolicy: {timeoutInSecond: 600}}");
         reconcile("b");
-        assertThat(S3.objects).containsOnlyKeys("etcd/db");
+        assertThat(files()).containsExactlyInAnyOrder("etcd/db");
     }
 
     @Test
@@ -432,7 +626,7 @@ final class BackupReconcilerTest {
             API.secret("root", Map.of("username", "root", "password", "hunter2"));
             API.apply("EtcdBackup", "b", "spec: {clientAuthSecret: root}");
             reconcile("b");
-            assertThat(S3.objects).containsOnlyKeys("etcd/db");
+            assertThat(files()).containsExactlyInAnyOrder("etcd/db");
         }
     }
 
@@ -474,7 +668,7 @@ final class BackupReconcilerTest {
         assertThat(S3.objects).isEmpty();
         API.apply("EtcdBackup", "b", "metadata: {annotations: {" + Scope.ANNOTATION + ": clusterwide}}");
         reconcile("b");
-        assertThat(S3.objects).hasSize(1);
+        assertThat(files()).hasSize(1);
     }
 
     @Test
@@ -484,7 +678,7 @@ final class BackupReconcilerTest {
         reconcile("b");
         API.remove("etcdbackups/b");
         assertThat(reconciler().reconcile(backup)).isEmpty();
-        assertThat(S3.objects).hasSize(1);
+        assertThat(files()).hasSize(1);
         assertThat(metrics.text()).doesNotContain("name=\"b\"");
     }
 

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 /** The conditions and the deadline that follow from a backup's status. */
 final class BackupStatusTest {
     private static final BackupRun.Saved SAVED = new BackupRun.Saved(
-            "p", new SnapshotSource.Taken(new Snapshot(Path.of("p"), 1, "", 1, ""), "3.5.33", "a"), List.of(), null);
+            "p",
+            new SnapshotSource.Taken(new Snapshot(Path.of("p"), 1, "", 1, ""), "3.5.33", "a"),
+            new Holds.Summary(List.of(), false),
+            null);
 
     private BackupStatus status = BackupStatus.EMPTY;
     private Instant now = Instant.EPOCH;

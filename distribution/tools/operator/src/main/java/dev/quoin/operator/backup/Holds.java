@@ -1,0 +1,214 @@
+package dev.quoin.operator.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.operator.storage.BackupSeries;
+import dev.quoin.operator.storage.BackupSeries.File;
+import dev.quoin.operator.storage.Transfer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backups at one path that are held, because each was the last before the cluster's ID changed or its revision fell.
+ *
+ * <p>The evidence is in the store, as records that the operator's {@code FORMAT.md} describes. They are never changed or
+ * deleted, so the state of a Kubernetes object can add a hold or end an alert, but cannot end a hold.
+ */
+final class Holds {
+    private static final String HELD = ".held";
+    private static final String ACCEPTED = ".accepted";
+    private static final String CLUSTER = ".cluster-";
+    private static final byte[] RECORD =
+            "A record of etcd-operator. See \"Held backups\" in kubernetes-backup.md.\n".getBytes(UTF_8);
+
+    /** The status names no more. All are held. */
+    private static final int SHOWN_MAX = 16;
+
+    /**
+     * What the status shows.
+     *
+     * @param paths first those that nobody has accepted, each kind with the highest revision first
+     * @param alert whether there is one that nobody has accepted
+     */
+    record Summary(List<String> paths, boolean alert) {
+        @Nullable
+        String warning() {
+            return !alert
+                    ? null
+                    : "the cluster may lack the data of the backup " + paths.get(0)
+                            + ", because its revision is lower or its ID has changed; that file is held."
+                            + " Restore it, or see \"Held backups\" in kubernetes-backup.md";
+        }
+    }
+
+    /** The cluster with this ID gave the backups after the time. */
+    private record Cluster(String id, File after) {}
+
+    private final ArchiveStore store;
+    private final BackupSpec spec;
+    private final BackupSeries series;
+    private final BackupStatus status;
+    private final Set<String> names = new HashSet<>();
+    private @Nullable IOException listingFailure;
+
+    Holds(ArchiveStore store, BackupSpec spec, BackupStatus status) {
+        this.store = store;
+        this.spec = spec;
+        this.series = new BackupSeries(spec.location().key());
+        this.status = status;
+    }
+
+    /** Lists the store, for which the status stands in if that fails. Records the holds that 1.4.0 kept in the status. */
+    void read() throws IOException {
+        List<File> shown = inSeries(Stream.ofNullable(status.held()).flatMap(List::stream));
+        try {
+            names.addAll(store.list(series.prefix()));
+        } catch (IOException e) {
+            listingFailure = e;
+            inSeries(Stream.ofNullable(status.path())).forEach(file -> names.add(file.name()));
+            shown.forEach(file -> names.addAll(List.of(file.name(), file.name() + (status.alert() ? "" : ACCEPTED))));
+        }
+        for (File file : shown) {
+            if (names.contains(file.name())
+                    && (listingFailure != null || status.hold().isEmpty())) {
+                hold(file.name());
+            }
+        }
+    }
+
+    /** Holds the last backups of the histories that a new periodic backup does not continue. Call it before the upload. */
+    void holdEarlierHistories(String key, SnapshotSource.Taken taken) throws IOException {
+        List<File> last = inSeries(Stream.ofNullable(status.path()));
+        if (listingFailure != null && spec.maxBackups() > 0 && (last.isEmpty() || status.clusterID() == null)) {
+            // After this backup, nothing would tell which file was the last of another cluster.
+            throw new IOException(
+                    "maxBackups needs a list of the earlier backups: " + Transfer.describe(listingFailure));
+        }
+        long revision = taken.snapshot().revision();
+        List<File> files = others(key);
+        boolean otherCluster = isAnother(taken.clusterId());
+        // After a correction of the clock, the last backup is not the one with the latest time.
+        for (File file : Stream.concat(files.stream().limit(1), last.stream()).toList()) {
+            if (files.contains(file) && (otherCluster || file.revision() > revision)) {
+                hold(file.name());
+            }
+        }
+        Optional<File> highest = files.stream().max(File.BY_REVISION).filter(file -> file.revision() > revision);
+        if (highest.isPresent()) {
+            hold(highest.get().name());
+        }
+    }
+
+    /** Whether the last backup is known to be of another cluster. */
+    boolean isAnother(String clusterId) {
+        String last = clusters().stream().findFirst().map(Cluster::id).orElse(status.clusterID());
+        return last != null && !last.equals(clusterId);
+    }
+
+    void hold(String name) throws IOException {
+        names.add(name);
+        write(name + HELD);
+    }
+
+    /** Records the cluster that gives the backups after a time, unless it is known. Call it after the holds. */
+    void recordCluster(String clusterId, Instant after) throws IOException {
+        if (isAnother(clusterId) || (listingFailure == null && clusters().isEmpty())) {
+            try {
+                // Revision 0 keeps the name within the limits of a path.
+                write(series.name(0, after) + CLUSTER + clusterId);
+            } catch (IOException e) {
+                // The credentials of a single backup may allow no name but its own.
+                if (!store.isDenial(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
+     * Records the holds that a person has accepted, by a restore or by {@code acceptCluster}, and returns all.
+     *
+     * @param restoredAt when the cluster was last restored
+     */
+    Summary summarize(@Nullable String clusterId, long revision, Instant restoredAt) throws IOException {
+        List<Cluster> clusters = clusters();
+        boolean accepted = Long.toHexString(spec.acceptedCluster()).equals(clusterId);
+        List<File> held = series.newestFirst(names).stream()
+                .filter(file -> names.contains(file.name() + HELD))
+                .toList();
+        for (File file : held) {
+            // acceptCluster speaks of a change of the ID, and not of data that the accepted cluster loses later.
+            boolean ofEarlierCluster = (clusters.size() > 1 || file.revision() <= revision)
+                    && clusters.stream()
+                            .limit(1)
+                            .allMatch(it -> it.id().equals(clusterId) && File.BY_TIME.compare(file, it.after()) <= 0);
+            if (!file.isAfter(restoredAt) || (accepted && ofEarlierCluster)) {
+                write(file.name() + ACCEPTED);
+            }
+        }
+        return new Summary(
+                held.stream()
+                        .sorted(Comparator.comparing(this::isAccepted).thenComparing(File.BY_REVISION.reversed()))
+                        .limit(SHOWN_MAX)
+                        .map(file -> spec.location().path(file.name()))
+                        .toList(),
+                !held.stream().allMatch(this::isAccepted));
+    }
+
+    /** The files that retention sees, newest first. The new backup stays even if others have later times. */
+    List<File> unheld(String key) throws IOException {
+        if (listingFailure != null) {
+            throw listingFailure;
+        }
+        return others(key).stream()
+                .filter(file -> !names.contains(file.name() + HELD))
+                .toList();
+    }
+
+    boolean listed() {
+        return listingFailure == null;
+    }
+
+    private boolean isAccepted(File file) {
+        return names.contains(file.name() + ACCEPTED);
+    }
+
+    private List<File> others(String key) {
+        return series.newestFirst(names).stream()
+                .filter(file -> !file.name().equals(key))
+                .toList();
+    }
+
+    /** Newest first. */
+    private List<Cluster> clusters() {
+        return names.stream()
+                .filter(name -> name.contains(CLUSTER))
+                .flatMap(name -> series.parse(name.substring(0, name.lastIndexOf(CLUSTER))).stream()
+                        .map(it -> new Cluster(name.substring(it.name().length() + CLUSTER.length()), it)))
+                .sorted(Comparator.comparing(Cluster::after, File.BY_TIME.reversed()))
+                .toList();
+    }
+
+    private List<File> inSeries(Stream<String> paths) {
+        String bucket = spec.location().path("");
+        return series.newestFirst(paths.filter(path -> path.startsWith(bucket))
+                .map(path -> path.substring(bucket.length()))
+                .toList());
+    }
+
+    private void write(String record) throws IOException {
+        if (!names.contains(record)) {
+            store.put(record, new ByteArrayInputStream(RECORD));
+            names.add(record);
+        }
+    }
+}
