@@ -1,0 +1,244 @@
+package dev.quoin.kubernetes;
+
+import static dev.quoin.kubernetes.Kubernetes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.operator.runtime.EtcdConnection;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A person handles a cluster, its backup and its restores in a random order. The last backup of each history is never deleted,
+ * and no ID restores twice. The test starts each backup by an edit, so it knows which file was the last.
+ */
+@Tag("long")
+final class HistoriesScenarioTest extends BackupFixture {
+    private static final String RELEASE_1_3 = "0c34067b";
+    private static final String CRDS = "distribution/tools/operator/src/main/kubernetes/crds/";
+    private static final int MAX_BACKUPS = 2;
+
+    private enum Act {
+        RECREATE_CLUSTER,
+        ORPHAN_CLUSTER,
+        REPLACE_CLUSTER,
+        RECREATE_BACKUP,
+        REPLACE_BACKUP,
+        ACCEPT_CLUSTER,
+        RESTORE,
+        REPLACE_RESTORE,
+        INSTALL_OLD_CRDS,
+        RESTART_OPERATOR
+    }
+
+    /** A restore comes first, if the cluster has had none. */
+    private static final Set<Act> NEED_AN_ID = Set.of(Act.ORPHAN_CLUSTER, Act.REPLACE_CLUSTER, Act.REPLACE_RESTORE);
+
+    private final long seed = Seeds.one();
+    private final Random random = new Random(seed);
+    private final ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "seeded");
+    private final List<Act> done = new ArrayList<>();
+    private final List<String> lastOfEachHistory = new ArrayList<>();
+
+    /** The specs of the restores that the cluster's data has been through. */
+    private final List<String> restores = new ArrayList<>();
+
+    private long clusterId;
+    private String lastBackup = "";
+    private String accepted = "";
+    private int edits;
+    private boolean oldCrds;
+
+    @Test
+    void theLastBackupOfEachHistoryStaysAndNoIdRestoresTwice() throws IOException {
+        submit("create", "EtcdCluster", clusterSpec());
+        cluster.awaitSteady(1);
+        clusterId = write();
+        backUp("create");
+        List<Act> acts = new ArrayList<>(List.of(Act.values()));
+        Collections.shuffle(acts, random);
+        while (!acts.isEmpty()) {
+            Act act = restores.isEmpty() && NEED_AN_ID.contains(acts.get(0)) ? Act.RESTORE : acts.remove(0);
+            done.add(act);
+            System.out.println(history());
+            boolean endsHistory = act == Act.RESTORE || act == Act.RECREATE_CLUSTER;
+            if (endsHistory && random.nextBoolean()) {
+                // Then only the store knows the cluster that was backed up.
+                kubectl("delete", "etcdbackup/seeded");
+            }
+            perform(act);
+            if (endsHistory) {
+                lastOfEachHistory.add(lastBackup);
+                long before = clusterId;
+                clusterId = write();
+                assertThat(clusterId).as(history()).isNotEqualTo(before);
+            }
+            repeatARestore();
+            assertThat(write()).as("the cluster's ID after " + history()).isEqualTo(clusterId);
+            for (int i = 0; i < MAX_BACKUPS; i++) {
+                write();
+                backUp("apply");
+            }
+            assertThat(files())
+                    .as("the files after " + history())
+                    .containsAll(lastOfEachHistory)
+                    .contains(lastBackup);
+        }
+        installCrds(false);
+        backUp("apply");
+        assertThat(kubectl("get", "etcdbackup/seeded", "-o", "jsonpath={.status.held[*]}")
+                        .split(" "))
+                .as("the holds after " + history())
+                .containsExactlyInAnyOrderElementsOf(lastOfEachHistory);
+        assertThat(kubectl("get", "etcdbackups")).contains("HELD", status("etcdbackup/seeded", "held[0]"));
+    }
+
+    private String history() {
+        return "seed " + seed + ": " + done;
+    }
+
+    private void perform(Act act) {
+        switch (act) {
+            case RECREATE_CLUSTER, ORPHAN_CLUSTER -> {
+                if (act == Act.ORPHAN_CLUSTER) {
+                    kubectl("delete", "etcd/seeded", "--cascade=orphan");
+                } else {
+                    cluster.delete();
+                    restores.clear();
+                }
+                submit("create", "EtcdCluster", clusterSpec());
+            }
+            case REPLACE_CLUSTER -> submit("replace", "EtcdCluster", clusterSpec());
+            case RECREATE_BACKUP -> {
+                kubectl("delete", "etcdbackup/seeded");
+                backUp("create");
+            }
+            case REPLACE_BACKUP -> backUp("replace");
+            case ACCEPT_CLUSTER -> accepted = Long.toHexString(clusterId);
+            case RESTORE -> restoreAnyFile();
+            case REPLACE_RESTORE -> {
+                withIds(() -> {
+                    submit("replace", "EtcdRestore", anyOf(restores));
+                    awaitEndOfRestore();
+                });
+            }
+            case INSTALL_OLD_CRDS -> installCrds(true);
+            case RESTART_OPERATOR -> {
+                kubectl("delete", "pods", "-l", "app=etcd-operator");
+                KUBERNETES.awaitOperator(NAMESPACE);
+            }
+        }
+        cluster.awaitSteady(1);
+    }
+
+    private void restoreAnyFile() {
+        String spec = "id: restore-" + done.size() + ", etcdCluster: {name: seeded}, backupStorageType: S3, "
+                + file(anyOf(files()));
+        withIds(() -> {
+            recreateRestore(spec);
+            awaitPhase("etcdrestore/seeded", "Succeeded");
+        });
+        restores.add(spec);
+    }
+
+    /** As a GitOps tool does. A restore that ran would change the cluster's ID. */
+    private void repeatARestore() {
+        if (!restores.isEmpty()) {
+            withIds(() -> {
+                recreateRestore(anyOf(restores));
+                awaitEndOfRestore();
+            });
+            cluster.awaitSteady(1);
+        }
+    }
+
+    private static void recreateRestore(String spec) {
+        kubectl("delete", "etcdrestore/seeded", "--ignore-not-found");
+        submit("create", "EtcdRestore", spec);
+    }
+
+    private static void awaitEndOfRestore() {
+        eventually("the restore's end")
+                .until(() -> status("etcdrestore/seeded", "phase").matches("Succeeded|Failed"));
+    }
+
+    /** Under the CRDs of 1.3.0, kubectl refuses a restore with an ID. */
+    private void withIds(Runnable step) {
+        boolean wereOld = oldCrds;
+        installCrds(false);
+        step.run();
+        installCrds(wereOld);
+    }
+
+    private void installCrds(boolean old) {
+        if (old != oldCrds) {
+            for (String file : List.of("etcdclusters.yaml", "etcdbackups.yaml", "etcdrestores.yaml")) {
+                String yaml = old
+                        ? KUBERNETES.run("git", "show", RELEASE_1_3 + ":" + CRDS + file)
+                        : KUBERNETES.run("cat", "../../" + CRDS + file);
+                KUBERNETES.apply(NAMESPACE, yaml);
+            }
+            oldCrds = old;
+        }
+    }
+
+    /** Returns the ID of the cluster that has taken the write. */
+    private long write() throws IOException {
+        try (EtcdConnection etcd = cluster.connect()) {
+            return etcd.client().put("k", history()).join().getHeader().getClusterId();
+        }
+    }
+
+    private void backUp(String verb) {
+        submit(verb, "EtcdBackup", """
+                etcdEndpoints: ['http://seeded-client.%s.svc:2379'], storageType: S3, %s, backupPolicy: \
+                {backupIntervalInSecond: 86400, maxBackups: %d, acceptCluster: '%s', timeoutInSecond: %d}\
+                """.formatted(
+                        NAMESPACE, file(Minio.BUCKET + "/seeded"), MAX_BACKUPS, accepted, 600 + ++edits));
+        String fields = "jsonpath={.metadata.generation} {.status.observedGeneration} {.status.phase} {.status.path}";
+        lastBackup = eventually("a backup after " + history())
+                .until(
+                        () -> kubectl("get", "etcdbackup/seeded", "-o", fields),
+                        it -> it.matches("(\\d+) \\1 Succeeded .+"))
+                .replaceFirst(".* ", "");
+    }
+
+    private static List<String> files() {
+        return s3.keys().stream()
+                .filter(key -> key.matches("seeded_v[^.]*"))
+                .map(key -> Minio.BUCKET + "/" + key)
+                .toList();
+    }
+
+    private String anyOf(List<String> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private static String file(String path) {
+        return "s3: {path: '" + path + "', awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
+    }
+
+    private static String clusterSpec() {
+        return "size: 1, repository: registry.example/etcd, version: 3.4.23, pod: {persistentVolumeClaimSpec: " + CLAIM
+                + "}";
+    }
+
+    /** Tries again, because a new schema takes a moment to apply, and a write of the status can refuse a replacement. */
+    private static void submit(String verb, String kind, String spec) {
+        String manifest = "---\n{apiVersion: etcd.database.coreos.com/v1beta2, kind: " + kind
+                + ", metadata: {name: seeded}, spec: {" + spec + "}}";
+        eventually("kubectl " + verb + " of the " + kind)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThatNoException()
+                        .isThrownBy(() -> KUBERNETES.run(
+                                "sh", "-c", "echo \"$2\" | kubectl $0 -n $1 -f -", verb, NAMESPACE, manifest)));
+    }
+}
