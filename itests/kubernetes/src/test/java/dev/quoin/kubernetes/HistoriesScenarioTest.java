@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,6 +102,31 @@ final class HistoriesScenarioTest extends BackupFixture {
                 .as("the holds after " + history())
                 .containsExactlyInAnyOrderElementsOf(lastOfEachHistory);
         assertThat(kubectl("get", "etcdbackups")).contains("HELD", status("etcdbackup/seeded", "held[0]"));
+    }
+
+    @Test
+    void theManualsExampleForLostDataRestoresTheHeldFile() throws IOException {
+        ManagedCluster example = KUBERNETES.cluster(NAMESPACE, "example");
+        create("EtcdCluster", "example", clusterSpec());
+        example.awaitSteady(1);
+        RangeResponse saved = fill(example, 10);
+        String backup = "etcdEndpoints: ['http://example-client." + NAMESPACE + ".svc:2379'], storageType: Volume,"
+                + " volume: {path: example}, backupPolicy: {backupIntervalInSecond: 2, maxBackups: 1}";
+        create("EtcdBackup", "example-hourly", backup);
+        kubectl("wait", "--for=condition=Ready", "etcdbackup/example-hourly", "--timeout=6m");
+        example.delete();
+        create("EtcdCluster", "example", clusterSpec());
+        kubectl("wait", "--for=condition=Held", "etcdbackup/example-hourly", "--timeout=6m");
+
+        String manual = Files.readString(Path.of("../../distribution/docs/kubernetes-backup.md"));
+        String script = manual.replaceFirst("(?s).*?### Held backups.*?```bash\n(.*?)```.*", "$1");
+        KUBERNETES.run("bash", "-euc", script.replace("-n etcd", "-n " + NAMESPACE));
+        awaitPhase("etcdrestore/lost-data", "Succeeded");
+        example.awaitSteady(1);
+        assertRestored(example, saved);
+        kubectl("wait", "--for=condition=Held=false", "etcdbackup/example-hourly", "--timeout=6m");
+        kubectl("delete", "etcdbackup/example-hourly");
+        example.delete();
     }
 
     private String history() {

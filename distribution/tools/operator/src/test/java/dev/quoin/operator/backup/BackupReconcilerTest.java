@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +54,6 @@ final class BackupReconcilerTest {
     private static final String OLD = "etcd/db_v2_2020-01-01-00:00:00";
     private static final String ALERT = "_held{namespace=\"team\",name=\"b\"} 1";
     private static final String NO_ALERT = "_held{namespace=\"team\",name=\"b\"} 0";
-    private static final Predicate<Request> LISTING = request -> request.query.containsKey("prefix");
 
     private static Server etcd;
     private static Server lagging;
@@ -227,7 +225,7 @@ final class BackupReconcilerTest {
             backUpHourly(member, 1);
         }
         API.apply("EtcdBackup", "b", "status: {held: null, clusterID: null}");
-        S3.refused = LISTING;
+        S3.refused = BackupReconcilerTest::isListing;
         reconcile("b");
         assertThat(metrics.text()).contains(ALERT);
         assertThat(files()).contains(key(last));
@@ -282,7 +280,7 @@ final class BackupReconcilerTest {
         pretendAnotherCluster();
         API.remove("etcdbackups/b");
         create("b", HOURLY);
-        S3.refused = listingFails ? LISTING : request -> request.path.endsWith(".held");
+        S3.refused = listingFails ? BackupReconcilerTest::isListing : request -> request.path.endsWith(".held");
         backUpHourly(etcd, 1);
         assertThat(status("b").path("phase").asText()).isEqualTo("Failed");
 
@@ -295,7 +293,7 @@ final class BackupReconcilerTest {
     void aBackupWhoseListingFailsLaterGoesOnAndDeletesNothing() {
         create("b", HOURLY);
         backUpHourly(etcd, 1);
-        S3.refused = LISTING;
+        S3.refused = BackupReconcilerTest::isListing;
         backUpHourly(etcd, 2);
         assertThat(files()).hasSize(3);
         assertThat(API.events()).last().asString().startsWith("RetentionFailed");
@@ -314,7 +312,7 @@ final class BackupReconcilerTest {
 
     @Test
     void aBackupWithoutRetentionAndTheRightToListStillWarns() {
-        S3.refused = LISTING;
+        S3.refused = BackupReconcilerTest::isListing;
         create("b", "{backupIntervalInSecond: 3600}");
         backUpHourly(etcd, 2);
         String last = status("b").path("path").asText();
@@ -371,7 +369,7 @@ final class BackupReconcilerTest {
         S3.objects.put("etcd/db", earlier);
         List<String> methods = new CopyOnWriteArrayList<>();
         S3.refused = request ->
-                methods.add(request.method) && request.method.equals("GET") && !(mayList && LISTING.test(request));
+                methods.add(request.method) && request.method.equals("GET") && !(mayList && isListing(request));
         create("b", "{}");
         reconcile("b");
         assertThat(status("b").path("Reason").asText()).contains("backups/etcd/db is not replaced");
@@ -444,6 +442,10 @@ final class BackupReconcilerTest {
                 .toList();
     }
 
+    private static boolean isListing(Request request) {
+        return request.query.containsKey("prefix");
+    }
+
     private static String key(String path) {
         return path.substring("backups/".length());
     }
@@ -487,7 +489,7 @@ final class BackupReconcilerTest {
             assertThat(operator.reconcile(read("b"))).contains(Duration.ofMinutes(minutes));
             snapshots.addAll(List.of(directory.resolve("work").toFile().list()));
             now = now.plus(Duration.ofMinutes(minutes));
-            S3.refused = request -> request.method.equals("GET") && !LISTING.test(request);
+            S3.refused = request -> request.method.equals("GET") && !isListing(request);
         }
         assertThat(snapshots).hasSize(1);
         assertThat(status("b").path("failures").asInt()).isEqualTo(3);
