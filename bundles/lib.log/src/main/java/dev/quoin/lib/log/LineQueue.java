@@ -1,11 +1,8 @@
 package dev.quoin.lib.log;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,19 +20,20 @@ final class LineQueue {
     private static final long DRAIN_CHECK_MILLIS = 100;
     private static final long IDLE_MILLIS = 1_000;
 
-    private final OutputStream out;
-    private final LongFunction<byte[]> gapLine;
-    private final Queue<byte[]> lines = new ArrayDeque<>();
+    /** A line, or a number of dropped lines. */
+    @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
+    private record Entry(byte[] line, long dropped) {}
+
+    private final LineWriter out;
+    private final Queue<Entry> lines = new ArrayDeque<>();
     private long bytes;
     private long dropped;
     private boolean running;
     private boolean writing;
     private long writingSinceNanos;
 
-    /** Creates an empty queue. {@code gapLine} formats the line that reports a number of dropped lines. */
-    LineQueue(OutputStream out, LongFunction<byte[]> gapLine) {
+    LineQueue(LineWriter out) {
         this.out = out;
-        this.gapLine = gapLine;
     }
 
     /** Never waits for the reader. */
@@ -44,10 +42,16 @@ final class LineQueue {
             dropped++;
         } else {
             reportGap();
-            append(line);
+            lines.add(new Entry(line, 0));
+            bytes += line.length;
         }
         if (!running) {
-            Thread writer = new Thread(null, this::run, "quoin-log", 0, false);
+            Thread writer = new Thread(null, this::run, "quoin-log", 0, false) {
+                @Override
+                public void interrupt() {
+                    // It would close the output's channel, which may be standard error.
+                }
+            };
             writer.setDaemon(true);
             writer.setContextClassLoader(null);
             writer.start();
@@ -58,14 +62,9 @@ final class LineQueue {
 
     private void reportGap() {
         if (dropped > 0) {
-            append(gapLine.apply(dropped));
+            lines.add(new Entry(new byte[0], dropped));
             dropped = 0;
         }
-    }
-
-    private void append(byte[] line) {
-        lines.add(line);
-        bytes += line.length;
     }
 
     /** Waits until all lines are written, and returns false if the reader has stopped or is too slow. */
@@ -96,18 +95,18 @@ final class LineQueue {
     }
 
     private void run() {
-        for (byte[] line = next(); line != null; line = next()) {
-            try {
-                out.write(line);
-            } catch (IOException e) {
-                // A log that cannot be written is no reason to stop a member, and there is nowhere to say so.
+        for (Entry entry = next(); entry != null; entry = next()) {
+            if (entry.dropped() > 0) {
+                out.reportGap(entry.dropped());
+            } else {
+                out.write(entry.line());
             }
         }
     }
 
     /** Returns null if the thread is to end. */
     @SuppressWarnings("WaitNotInLoop") // waking early only ends the thread, and the next line starts another
-    private synchronized byte @Nullable [] next() {
+    private synchronized @Nullable Entry next() {
         writing = false;
         if (lines.isEmpty()) {
             reportGap();
@@ -120,14 +119,14 @@ final class LineQueue {
                 // The flag stays clear, because it would close an output that is a channel.
             }
         }
-        byte[] line = lines.poll();
-        if (line == null) {
+        Entry entry = lines.poll();
+        if (entry == null) {
             running = false;
             return null;
         }
-        bytes -= line.length;
+        bytes -= entry.line().length;
         writing = true;
         writingSinceNanos = System.nanoTime();
-        return line;
+        return entry;
     }
 }

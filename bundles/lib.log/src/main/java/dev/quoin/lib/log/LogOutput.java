@@ -4,6 +4,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +16,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places that lines go to. Each line takes one write call, so that lines of two processes on one file do not mix. A regular file
+ * The places that lines go to. A regular file gets each line in one write call, so that lines of two processes do not mix, and
  * has the line when {@link #write} returns. Any other output has a reader that can stop, and so gets its lines through a {@link LineQueue}.
  */
 final class LogOutput implements AutoCloseable {
     private static final String DISCARD = "/dev/null";
     private static final String DROPPED = "dropped log lines because the log was not read in time";
+    private static final String FAILED = "dropped log lines because the log file could not be written";
 
     /**
      * One output.
@@ -35,6 +39,7 @@ final class LogOutput implements AutoCloseable {
             OutputStream stream,
             boolean owned,
             boolean journal,
+            LineWriter writer,
             @Nullable LineQueue queue) {}
 
     private final Set<String> names;
@@ -109,20 +114,25 @@ final class LogOutput implements AutoCloseable {
     }
 
     private Sink sink(OutputStream stream, String path, boolean owned, boolean journal) {
-        LineQueue queue = Files.isRegularFile(Path.of(path))
-                ? null
-                : new LineQueue(stream, dropped -> encode(LogLevel.WARN, gapLine(dropped), journal));
-        return new Sink(stream, owned, journal, queue);
+        boolean regular = Files.isRegularFile(Path.of(path));
+        LongFunction<byte[]> gap = lost -> encode(LogLevel.WARN, gapLine(regular ? FAILED : DROPPED, lost), journal);
+        if (regular) {
+            return new Sink(stream, owned, journal, new LineWriter(stream::write, gap), null);
+        }
+        WritableByteChannel channel =
+                stream instanceof FileOutputStream file ? file.getChannel() : Channels.newChannel(stream);
+        LineWriter writer = new LineWriter(new BlockingOutput(channel), gap);
+        return new Sink(stream, owned, journal, writer, new LineQueue(writer));
     }
 
-    private CharSequence gapLine(long dropped) {
+    private CharSequence gapLine(String message, long dropped) {
         Instant now = Instant.now();
         StringBuilder line = new StringBuilder();
         List<LogLine.Field> fields = List.of(new LogLine.Field("lines", dropped));
         format.append(
                 line,
                 new LogLine(
-                        LogLevel.WARN, now.getEpochSecond(), now.getNano(), "log/LogOutput", DROPPED, fields, null));
+                        LogLevel.WARN, now.getEpochSecond(), now.getNano(), "log/LogOutput", message, fields, null));
         return line;
     }
 
@@ -143,11 +153,7 @@ final class LogOutput implements AutoCloseable {
                 continue;
             }
             synchronized (sink) {
-                try {
-                    sink.stream().write(bytes);
-                } catch (IOException e) {
-                    // A log that cannot be written is no reason to stop a member, and there is nowhere to say so.
-                }
+                sink.writer().write(bytes);
             }
         }
     }

@@ -80,10 +80,10 @@ final class RotatingFile extends OutputStream {
             }
             try {
                 prepare(length);
-            } finally {
-                // If rotation fails, the line still goes to the old file.
-                out.write(line, offset, length);
+            } catch (IOException e) {
+                // The line goes to the old file, so it is not lost. The next line tries the rotation again.
             }
+            out.write(line, offset, length);
         }
     }
 

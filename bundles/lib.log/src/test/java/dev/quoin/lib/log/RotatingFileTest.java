@@ -107,7 +107,7 @@ class RotatingFileTest {
         try (RotatingFile file = new RotatingFile(log, new LogRotation(100, 0, 0, false, false), CLOCK)) {
             Files.move(log, directory.resolve("moved"));
             Files.createDirectory(log);
-            assertThatThrownBy(() -> file.write("during\n".getBytes(UTF_8))).isInstanceOf(IOException.class);
+            file.write("during\n".getBytes(UTF_8));
             Files.delete(log);
             file.write("after\n".getBytes(UTF_8));
         }
