@@ -69,7 +69,8 @@ final class RemotePeer {
                 reader(StreamType.MSG_APP_V2, context, loop, absence),
                 reader(StreamType.MESSAGE, context, loop, absence));
         this.prober = new Prober(id, context.requests(), context.clock(), loop, meters, urls);
-        long heartbeatMillis = local.readMillis() / HEARTBEATS;
+        // The other member may have the lowest read timeout, whatever this one has.
+        long heartbeatMillis = Math.min(local.readMillis(), LocalPeer.STREAM_MILLIS) / HEARTBEATS;
         this.heartbeats =
                 loop.scheduleAtFixedRate(this::heartbeat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
         readers.forEach(StreamReader::start);

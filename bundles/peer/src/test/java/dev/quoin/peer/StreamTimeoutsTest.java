@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,20 @@ final class StreamTimeoutsTest {
             }
             one.recorder.awaitEvent("unreachable 2");
             assertThat(drained(stuck)).as("what was on its way").isLessThan(8L * (4 << 20));
+        }
+    }
+
+    @Test
+    void heartbeatsDoNotFollowALongReadTimeoutWhichTheOtherMemberMayNotHave() throws Exception {
+        one.close();
+        one = new TestMember(1, directory, TestMember.CLUSTER, Map.of(), TimeUnit.HOURS.toMillis(1));
+        one.transport().putPeer(2, List.of("http://127.0.0.1:" + other.getLocalPort()));
+        try (Socket reader = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(one.url()).getPort())) {
+            reader.setSoTimeout(PATIENCE_MILLIS);
+            reader.getOutputStream().write(request().getBytes(StandardCharsets.US_ASCII));
+            assertThat(head(reader)).startsWith("HTTP/1.1 200 OK");
+            assertThat(reader.getInputStream().read()).as("a heartbeat").isNotNegative();
         }
     }
 

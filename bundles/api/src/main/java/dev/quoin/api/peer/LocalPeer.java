@@ -12,7 +12,7 @@ import java.util.List;
  * @param peerUrls this member's advertised peer URLs
  * @param electionMillis election time-out, from which connect time-outs derive
  * @param readMillis the time after which an incoming stream that delivers no data is closed. Heartbeats are sent at a
- *     third of this interval, so all members should use the same value
+ *     third of this interval or of {@link #STREAM_MILLIS}, whichever is less
  * @param writeMillis the time after which an outgoing stream that accepts no data is closed
  */
 public record LocalPeer(
