@@ -108,8 +108,10 @@ final class Cleaner {
         this.files = new FileCleaning(environment, stores, snapshots, live);
     }
 
+    /** Throws if the log has lost a file. */
     void start() {
         environment.suspendGC();
+        LogGaps.verify(environment.getLog(), live::updateIndex);
         environment.getEnvironmentConfig().setGcMinUtilization(LIVE_PERCENT_MIN).setGcFileMinAge(NEWEST_FILES_KEPT);
         utilization.estimateTotalBytes$xodus_environment();
         thread.queue(job);

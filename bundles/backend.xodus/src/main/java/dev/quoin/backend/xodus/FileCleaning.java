@@ -149,6 +149,7 @@ final class FileCleaning {
             utilization.removeFile$xodus_environment(file);
             environment.removeFiles(new long[] {file}, RemoveBlockType.Delete);
         }
+        LogGaps.record(environment.getLog());
         utilization.estimateTotalBytes$xodus_environment();
     }
 }

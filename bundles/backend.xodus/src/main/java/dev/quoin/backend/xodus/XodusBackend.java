@@ -111,8 +111,9 @@ final class XodusBackend implements Backend {
             for (Block block : reader.getBlocks()) {
                 reader.open(block.getAddress());
             }
+            XodusBackend backend = new XodusBackend(directory, properties, reader, writer, environment, stores);
             opened = true;
-            return new XodusBackend(directory, properties, reader, writer, environment, stores);
+            return backend;
         } catch (RuntimeException e) {
             throw writer.lockRefused() ? new StoreInUseException(directory) : failure("cannot open " + directory, e);
         } finally {
