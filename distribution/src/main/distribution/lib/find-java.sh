@@ -1,4 +1,4 @@
-# Sourced by the commands in bin (home is the distribution): sets $java, and from its release file $jvm, $version and $build.
+# Sourced by the commands in bin (home is the distribution): sets $java, $jvm, $openj9, and from the release file $version and $build.
 # The JVM (17 or newer) is QUOIN_JAVA, else the distribution's own in runtime/, else that of JAVA_HOME or the PATH.
 
 java_advice='set JAVA_HOME to the directory of a JDK 17 or newer'
@@ -38,6 +38,11 @@ else
   value=${value%%[!0-9]*}
   version=${value:-0}
 fi
+# Every build of OpenJ9 has this library, whereas only some name the JVM in their release file.
+openj9=
+for library in "$jvm"/lib/*/libj9vm*; do
+  [ ! -e "$library" ] || openj9=1
+done
 case $version in
   [1-9] | 1[0-6])
     echo "${0##*/}: $java is older than Java 17: $java_advice" >&2

@@ -4,7 +4,7 @@
 # A user's option wins over ours. The JVM reads JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS before its command line, so the order does
 # not ensure that: an option of ours is left out when the user names the same one.
 
-java='' jvm='' version=''
+java='' jvm='' version='' openj9=''
 . "$home/lib/find-java.sh"
 . "$home/lib/size-memory.sh"
 
@@ -62,8 +62,13 @@ find_collector() {
 }
 
 # default OPTION...: adds each to $options, unless the user sets it, or another that decides the same.
+# OpenJ9 gets none of the options that tune HotSpot.
 default() {
   for option; do
+    case $openj9$option in
+      1-XX:+ExitOnOutOfMemoryError) ;;
+      1-X*) continue ;;
+    esac
     case $option in
       -Xms* | -Xmn* | -XX:MaxNewSize=* | -XX:G1NewSizePercent=*)
         user_sets -Xms -XX:InitialHeapSize= -XX:MinHeapSize= -XX:InitialRAMPercentage= -Xmn -XX:NewSize= -XX:MaxNewSize= -XX:NewRatio= \
@@ -115,9 +120,10 @@ server_options() {
   memory='' heap='' initial_heap='' direct=''
   size_memory "" "$user_first" "$user_last"
   # These sizes are the user's, if there are any. The options that unlock others must come before ours.
-  options="-Xmx${heap}m -XX:MaxDirectMemorySize=${direct}m -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions"
+  options="-Xmx${heap}m -XX:MaxDirectMemorySize=${direct}m"
+  [ -n "$openj9" ] || options="$options -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions"
   default "-Dquoin.direct-mib=$direct" -XX:MetaspaceSize=64m -XX:+ExitOnOutOfMemoryError
-  collector_options
+  [ -n "$openj9" ] || collector_options
   compiler_options "${1:-}"
   # A class cache that no longer fits only makes the start slower, so it needs no warning.
   default -Xlog:cds=off -Xlog:cds+dynamic=off --add-opens=java.base/sun.nio.ch=ALL-UNNAMED

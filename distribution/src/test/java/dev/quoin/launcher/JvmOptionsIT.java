@@ -246,6 +246,20 @@ class JvmOptionsIT {
     }
 
     @Test
+    void openJ9GetsTheLimitsOfMemoryButNothingThatTunesHotSpot() throws IOException {
+        mockJava("j9", "");
+        Files.writeString(home.resolve("j9/release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.createFile(Files.createDirectories(home.resolve("j9/lib/default")).resolve("libj9vm29.so"));
+        List<String> server = options("etcd", "j9", Map.of("QUOIN_HEAP", "300m", "QUOIN_DIRECT", "64m"));
+        assertThat(server).anyMatch(line -> line.contains("is OpenJ9, which Quoin does not support"));
+        assertThat(server)
+                .filteredOn(option -> option.startsWith("-X"))
+                .containsExactly("-Xmx300m", "-XX:MaxDirectMemorySize=64m", "-XX:+ExitOnOutOfMemoryError");
+        assertThat(options("etcdctl", "j9", Map.of())).noneMatch(option -> option.startsWith("-X"));
+        assertThat(options("etcd", "17", Map.of())).noneMatch(line -> line.contains("OpenJ9"));
+    }
+
+    @Test
     void aMissingOrOldJavaIsRefusedWithTheVariableToSet() throws IOException {
         mockJava("11", "");
         Files.writeString(home.resolve("11/release"), "JAVA_VERSION=\"11.0.2\"\n");
