@@ -80,6 +80,7 @@ final class Endpoint implements AutoCloseable {
         ConnectionLimit.Kinds admitted = ConnectionLimit.of(
                 settings.clientConnectionsMax(),
                 heap,
+                context.budget()::spareHeapBytes,
                 OpenFileLimits.ofProcess(),
                 connections,
                 context.metering()::meters);

@@ -20,6 +20,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,10 +100,48 @@ final class ClientPortTest {
         client.data(first, new byte[] {0, 1, 0, 0, 0}, true);
         await().until(() -> endpoint.refused("request_size") == 1);
 
-        try (Socket second = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
-            assertThat(second.getInputStream().read()).isNegative();
-        }
+        assertThat(exchange(false, "PRI")).isEmpty();
         assertThat(endpoint.refused("connections")).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aFullPortAnswersProbesAndNothingElse(boolean tls) throws Exception {
+        open(tls, Map.of("max-client-connections", 1L));
+        client.roundTrip();
+        endpoint.paths.add(
+                (request, responder) -> responder.respond(200, Map.of(), new byte[0]),
+                new CallScope(),
+                List.of("/health", "/livez", "/readyz", "/version"),
+                Set.of("client"));
+        // More rounds than there are places for such connections.
+        for (int round = 0; round < 12; round++) {
+            for (String path : List.of("/health", "/livez", "/readyz?verbose")) {
+                assertThat(exchange(tls, "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n"))
+                        .startsWith("HTTP/1.1 200")
+                        .containsIgnoringCase("Connection: close");
+            }
+        }
+        assertThat(exchange(tls, "GET /version HTTP/1.1\r\nHost: x\r\n\r\n")).isEmpty();
+        assertThat(exchange(tls, "POST /health HTTP/1.1\r\nHost: x\r\n\r\n")).isEmpty();
+        assertThat(exchange(tls, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).isEmpty();
+        client.roundTrip();
+    }
+
+    /** Sends a request on a new connection, and returns all that comes until the member closes it. */
+    private String exchange(boolean tls, String request) throws Exception {
+        try (Socket socket = tls ? tlsSocket() : new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    /** It offers both versions of HTTP, as the kubelet and curl do. */
+    private Socket tlsSocket() throws Exception {
+        SSLSocket socket = RawHttp2.tlsSocket(endpoint.grpcPort(), directory, "h2", "http/1.1");
+        socket.startHandshake();
+        assertThat(socket.getApplicationProtocol()).isEqualTo("http/1.1");
+        return socket;
     }
 
     @Test

@@ -71,7 +71,7 @@ final class SharedPortTest {
                 new ServiceTable(gate, metering::register),
                 EndpointSettings.read(Running.config(Map.of())).limits(),
                 metering,
-                ConnectionLimit.of(10, 0, OpenFileLimits.ofProcess(), new Gate(), metering::meters)
+                ConnectionLimit.of(10, 0, () -> 0, OpenFileLimits.ofProcess(), new Gate(), metering::meters)
                         .client(),
                 limits);
         return listener.server(

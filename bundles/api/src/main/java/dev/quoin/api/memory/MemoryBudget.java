@@ -36,6 +36,7 @@ public final class MemoryBudget {
     private final Waiters waiters = new Waiters();
 
     private volatile boolean contended;
+    private volatile long spareHeapBytes;
 
     /** Creates a separate budget with a limit in bytes. Code that serves clients uses {@link #PROCESS}. */
     public MemoryBudget(long limit) {
@@ -97,6 +98,19 @@ public final class MemoryBudget {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns the bytes of heap outside this budget that client connections may borrow, because the member's keys do not need
+     * them yet. It is 0 in a process without a member.
+     */
+    public long spareHeapBytes() {
+        return spareHeapBytes;
+    }
+
+    /** Sets {@link #spareHeapBytes}. Only the member calls this. */
+    public void setSpareHeapBytes(long bytes) {
+        spareHeapBytes = bytes;
     }
 
     void count(Share share, Charge.Work work, boolean essential, long bytes) {

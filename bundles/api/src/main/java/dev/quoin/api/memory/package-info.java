@@ -19,7 +19,7 @@
  * }</pre>
  */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package dev.quoin.api.memory;
 

@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,10 +37,6 @@ public final class ConnectionLimit {
     private static final int INTERNAL_MAX = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
-    /** The heap of an idle gRPC connection, which is more than that of an HTTP connection. */
-    private static final int PLAIN_BYTES = 12 << 10;
-
-    private static final int TLS_BYTES = 24 << 10;
     /** As in etcd. */
     private static final int KEEP_ALIVE_SECONDS = 30;
 
@@ -47,34 +45,52 @@ public final class ConnectionLimit {
 
     private final ListenerMeters meters;
     private final int limit;
-    private final long bytesMax;
+    private final HeapShare heap;
     private final int reserved;
     private final Semaphore shared;
     private final Gate all;
+    private final @Nullable ProbeConnections probes;
     private final AtomicLong warned = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
     /** Guarded by this. Each connection beyond {@link #reserved} holds a permit of {@link #shared}. */
     private int open;
 
-    /** The heap that the open connections take. Guarded by this. */
-    private long bytes;
-
-    private ConnectionLimit(ListenerMeters meters, int limit, long bytesMax, int reserved, Semaphore shared, Gate all) {
+    private ConnectionLimit(
+            ListenerMeters meters,
+            int limit,
+            HeapShare heap,
+            int reserved,
+            Semaphore shared,
+            Gate all,
+            @Nullable ProbeConnections probes) {
         this.meters = meters;
-        this.bytesMax = bytesMax;
+        this.heap = heap;
         this.limit = limit;
         this.reserved = reserved;
         this.shared = shared;
         this.all = all;
+        this.probes = probes;
+    }
+
+    private static ConnectionLimit internal(ListenerMeters meters, int reserved, Semaphore shared, Gate all) {
+        HeapShare unlimited = new HeapShare(Long.MAX_VALUE, () -> 0, meters);
+        return new ConnectionLimit(meters, INTERNAL_MAX, unlimited, reserved, shared, all, null);
     }
 
     /**
      * Returns limits under which no kind takes the descriptors that are reserved for the store or for another kind.
      *
      * @param configured the value of {@code --max-client-connections}; with 0, connections may take three eighths of the heap
+     * @param spareHeapBytes the heap from which they may borrow beyond that
      * @param all tracks the connections of every listener, so that they can be closed together
      */
-    public static Kinds of(int configured, long heapBytes, OpenFileLimits files, Gate all, Supplier<Meters> meters) {
+    public static Kinds of(
+            int configured,
+            long heapBytes,
+            LongSupplier spareHeapBytes,
+            OpenFileLimits files,
+            Gate all,
+            Supplier<Meters> meters) {
         int available = files.reservedForClients() + files.sharedConnections();
         if (configured > available) {
             LOG.atWarn()
@@ -86,28 +102,16 @@ public final class ConnectionLimit {
         int clients = configured > 0 ? configured : Integer.MAX_VALUE;
         long clientBytes = configured > 0 ? Long.MAX_VALUE : heapBytes / 8 * 3;
         Semaphore shared = new Semaphore(files.sharedConnections());
+        ConnectionLimit peer = internal(new ListenerMeters("peer", meters), files.reservedForPeers(), shared, all);
+        ConnectionLimit metrics =
+                internal(new ListenerMeters("metrics", meters), files.reservedForMetrics(), shared, all);
+        ListenerMeters client = new ListenerMeters("client", meters);
+        HeapShare heap = new HeapShare(clientBytes, spareHeapBytes, client);
+        ProbeConnections probes = new ProbeConnections(metrics, files.reservedForMetrics() / 2);
         return new Kinds(
-                new ConnectionLimit(
-                        new ListenerMeters("client", meters),
-                        clients,
-                        clientBytes,
-                        files.reservedForClients(),
-                        shared,
-                        all),
-                new ConnectionLimit(
-                        new ListenerMeters("peer", meters),
-                        INTERNAL_MAX,
-                        Long.MAX_VALUE,
-                        files.reservedForPeers(),
-                        shared,
-                        all),
-                new ConnectionLimit(
-                        new ListenerMeters("metrics", meters),
-                        INTERNAL_MAX,
-                        Long.MAX_VALUE,
-                        files.reservedForMetrics(),
-                        shared,
-                        all));
+                new ConnectionLimit(client, clients, heap, files.reservedForClients(), shared, all, probes),
+                peer,
+                metrics);
     }
 
     public ListenerMeters meters() {
@@ -123,11 +127,14 @@ public final class ConnectionLimit {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object accepted) {
                 Channel channel = (Channel) accepted;
-                if (!acquire(tls)) {
-                    var unused = ctx.channel().eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
-                } else {
+                if (acquire(tls)) {
                     var unused = channel.closeFuture().addListener(closed -> release(tls));
                     ctx.fireChannelRead(channel);
+                    heap.track(channel, tls, ctx.executor());
+                } else if (probes != null && probes.tryAdmit(channel)) {
+                    ctx.fireChannelRead(channel);
+                } else {
+                    var unused = ctx.channel().eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
                 }
             }
         });
@@ -136,38 +143,45 @@ public final class ConnectionLimit {
 
     /** Counts a new connection, or warns and returns false if there is no room for it. */
     boolean acquire(boolean tls) {
-        int reached;
-        boolean fits;
-        synchronized (this) {
-            fits = open < limit && bytes + heapBytes(tls) <= bytesMax;
-            if (fits && (open < reserved || shared.tryAcquire())) {
-                open++;
-                bytes += heapBytes(tls);
-                return true;
-            }
-            reached = open;
+        Limit cause = tryAcquire(tls);
+        if (cause != null) {
+            meters.refused(cause);
+            warn(cause);
         }
-        Limit cause = fits ? Limit.OPEN_FILES : Limit.CONNECTIONS;
-        meters.refused(cause);
-        warn(reached, cause);
-        return false;
+        return cause == null;
     }
 
-    private static int heapBytes(boolean tls) {
-        return tls ? TLS_BYTES : PLAIN_BYTES;
+    /** Counts a new connection and returns null, or returns the limit that leaves no room for it. */
+    synchronized @Nullable Limit tryAcquire(boolean tls) {
+        if (open >= limit || !heap.fits(tls)) {
+            return Limit.CONNECTIONS;
+        }
+        if (open >= reserved && !shared.tryAcquire()) {
+            return Limit.OPEN_FILES;
+        }
+        open++;
+        heap.add(tls);
+        return null;
+    }
+
+    private synchronized int open() {
+        return open;
     }
 
     synchronized void release(boolean tls) {
-        bytes -= heapBytes(tls);
+        heap.remove(tls);
         if (--open >= reserved) {
             shared.release();
         }
     }
 
-    /** Registers a connection within the limit until it closes. */
+    /** Registers an admitted connection until it closes. */
     void admit(Channel channel) {
         if (channel instanceof SocketChannel) {
             keepAlive(channel);
+        }
+        if (ProbeConnections.includes(channel)) {
+            ProbeConnections.expire(channel);
         }
         all.admit(channel);
     }
@@ -181,14 +195,14 @@ public final class ConnectionLimit {
         }
     }
 
-    private void warn(int reached, Limit cause) {
+    private void warn(Limit cause) {
         long now = System.nanoTime();
         long last = warned.get();
         if (now - last >= WARNING_INTERVAL_NANOS && warned.compareAndSet(last, now)) {
             String flag = meters.listener().equals("client") ? " (see --max-client-connections)" : "";
             LOG.atWarn()
                     .addKeyValue("listener", meters.listener())
-                    .addKeyValue("limit", reached)
+                    .addKeyValue("limit", open())
                     .log("too many connections; closing new ones"
                             + (cause == Limit.OPEN_FILES ? " (raise the limit on open files)" : flag));
         }

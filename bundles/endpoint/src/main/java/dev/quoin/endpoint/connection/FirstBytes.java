@@ -148,7 +148,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
     }
 
     private void http2(ChannelHandlerContext ctx, ByteBuf in) {
-        if (!protocols.http2()) {
+        if (!protocols.http2() || ProbeConnections.includes(ctx.channel())) {
             refuse(ctx, in);
             return;
         }

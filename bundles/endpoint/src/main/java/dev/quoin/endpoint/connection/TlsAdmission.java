@@ -6,6 +6,7 @@ import dev.quoin.endpoint.tls.RemoteAddress;
 import dev.quoin.gocompat.pem.TlsAlerts;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
@@ -69,6 +70,14 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
         SslHandler handler = tls.context().newHandler(ctx.alloc());
         // FirstBytes limits the handshake, without counting the time in which the event loop is busy.
         handler.setHandshakeTimeoutMillis(0);
+        if (ProbeConnections.includes(ctx.channel())) {
+            // A gRPC client offers only HTTP/2, so its handshake fails before it has cost a signature.
+            handler.engine()
+                    .setHandshakeApplicationProtocolSelector(
+                            (engine, offered) -> offered.contains(ApplicationProtocolNames.HTTP_1_1)
+                                    ? ApplicationProtocolNames.HTTP_1_1
+                                    : null);
+        }
         return handler;
     }
 
@@ -109,6 +118,8 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
     void logFailure(ChannelHandlerContext ctx, Throwable failure) {
         if (failure instanceof ClosedChannelException || failure instanceof SocketException) {
             log(LOG.atDebug(), ctx, "EOF");
+        } else if (ProbeConnections.includes(ctx.channel())) {
+            log(LOG.atDebug(), ctx, "too many connections");
         } else if (failure instanceof NotSslRecordException) {
             // Netty's message holds the bytes that came instead, which may be a password.
             logRejection(ctx, "tls: first record does not look like a TLS handshake");

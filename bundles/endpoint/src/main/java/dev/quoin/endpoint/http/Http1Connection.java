@@ -3,6 +3,7 @@ package dev.quoin.endpoint.http;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
 import dev.quoin.endpoint.connection.Limit;
+import dev.quoin.endpoint.connection.ProbeConnections;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
@@ -70,6 +71,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private final HttpSite site;
     private final Channel channel;
     private final @Nullable SSLSession session;
+    private final boolean probeOnly;
     /** The {@link HttpRequest} heads and body {@link Part}s that were read ahead. */
     private final Queue<Object> waiting = new ArrayDeque<>();
 
@@ -100,6 +102,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         this.site = site;
         this.channel = channel;
         this.session = session;
+        this.probeOnly = ProbeConnections.includes(channel);
         TransferLimits limits = site.limits();
         this.unserved = limits.charge(channel);
         this.readAhead = unserved.child(Charge.Kind.WAITING);
@@ -192,6 +195,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
     private void enqueue(Object message) {
         if (message instanceof HttpRequest head) {
+            if (probeOnly && !Router.isProbe(head)) {
+                drop();
+                return;
+            }
             inBody = true;
             if (head.decoderResult().isFailure() || IncomingRequest.size(head) > KEPT_HEAD_BYTES_MAX) {
                 keptBytes = Math.max(keptBytes, partial.bytes());
@@ -278,7 +285,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
         Turn(HttpRequest head) {
             this.head = head;
-            this.keepAlive = head.decoderResult().isSuccess()
+            this.keepAlive = !probeOnly
+                    && head.decoderResult().isSuccess()
                     && HttpUtil.isKeepAlive(head)
                     && IncomingRequest.size(head) <= KEPT_HEAD_BYTES_MAX;
             this.request = new IncomingRequest(site, this, head);

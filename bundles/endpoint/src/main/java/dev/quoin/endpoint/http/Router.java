@@ -198,6 +198,12 @@ final class Router {
         return PROBES.stream().anyMatch(request.path()::startsWith);
     }
 
+    /** Whether a request that is not parsed yet reads a health page. */
+    static boolean isProbe(io.netty.handler.codec.http.HttpRequest head) {
+        return (head.method().equals(HttpMethod.GET) || head.method().equals(HttpMethod.HEAD))
+                && PROBES.stream().anyMatch(head.uri()::startsWith);
+    }
+
     private boolean isPreflight() {
         return site.access() != null && head.method().equals(HttpMethod.OPTIONS);
     }

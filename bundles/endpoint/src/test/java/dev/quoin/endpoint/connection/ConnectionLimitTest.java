@@ -12,12 +12,17 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,15 +83,53 @@ class ConnectionLimitTest {
     @Test
     void aPlainConnectionCountsHalfAsMuchAsOneWithTls() {
         ConnectionLimit clients = ConnectionLimit.of(
-                        0, 3_608L << 16, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                        0, 3_608L << 16, () -> 0, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
                 .client();
         assertThat(fill(clients, true)).isEqualTo(3_608);
         clients.release(true);
         assertThat(fill(clients, false)).isEqualTo(2);
     }
 
+    /** The heap and its spare part are those of a container of 512 MiB. */
+    @Test
+    void connectionsBorrowTheHeapThatTheKeysDoNotNeed() {
+        ConnectionLimit clients = ConnectionLimit.of(
+                        0, 3_608L << 16, () -> 53 << 20, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                .client();
+        assertThat(fill(clients)).isEqualTo(11_738);
+    }
+
+    @Test
+    void onlyBorrowersAreClosedAndOnlyAsManyAsTheKeysNeed() throws Exception {
+        int plain = 12 << 10;
+        AtomicLong spare = new AtomicLong(4L * plain);
+        ConnectionLimit limit = ConnectionLimit.of(
+                        0, 8L * plain, spare::get, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                .client();
+        Listening listening = new Listening();
+        limit.applyTo(listening, false);
+        List<EmbeddedChannel> accepted =
+                Stream.generate(EmbeddedChannel::new).limit(7).toList();
+        accepted.forEach(listening::writeInbound);
+        assertThat(accepted).noneMatch(ProbeConnections::includes);
+        LongUnaryOperator openWithSpare = percent -> {
+            spare.set(4L * plain * percent / 100);
+            listening.advanceTimeBy(1, TimeUnit.SECONDS);
+            listening.runScheduledPendingTasks();
+            return accepted.stream().filter(Channel::isOpen).count();
+        };
+        assertThat(openWithSpare.applyAsLong(100)).isEqualTo(7);
+        assertThat(openWithSpare.applyAsLong(85)).isEqualTo(7);
+        assertThat(openWithSpare.applyAsLong(65)).isEqualTo(6);
+        assertThat(openWithSpare.applyAsLong(0)).isEqualTo(3);
+        assertThat(accepted.subList(0, 3)).allMatch(Channel::isOpen);
+        assertThat(listening.runScheduledPendingTasks()).as("the next check").isNegative();
+    }
+
+    private static final class Listening extends EmbeddedChannel implements ServerChannel {}
+
     private static ConnectionLimit.Kinds limits(int configured, OpenFileLimits files) {
-        return ConnectionLimit.of(configured, LARGE_HEAP, files, new Gate(), () -> Meters.NONE);
+        return ConnectionLimit.of(configured, LARGE_HEAP, () -> 0, files, new Gate(), () -> Meters.NONE);
     }
 
     /** Returns how many further connections are admitted. */
@@ -108,9 +151,10 @@ class ConnectionLimitTest {
         EventLoopGroup busy = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         busy.execute(released::join);
-        ConnectionLimit limit = limits(1, OpenFileLimits.ofProcess()).client();
+        ConnectionLimit limit = limits(1, new OpenFileLimits(256, 2)).client();
         ChannelFactory<ServerChannel> channels = () -> limit.applyTo(new NioServerSocketChannel(), false);
         try (Socket first = new Socket();
+                Socket forProbes = new Socket();
                 Socket second = new Socket()) {
             Channel listening = new ServerBootstrap()
                     .group(accepting, busy)
@@ -120,6 +164,7 @@ class ConnectionLimitTest {
                     .sync()
                     .channel();
             first.connect(listening.localAddress());
+            forProbes.connect(listening.localAddress());
             second.connect(listening.localAddress());
             second.setSoTimeout(30_000);
             assertThat(second.getInputStream().read()).isEqualTo(-1);

@@ -115,6 +115,11 @@ public final class HeapLimit {
         return (double) usedBytes() / limitBytes;
     }
 
+    /** Returns the bytes that others may borrow. They end at half of the limit, so that all is back long before the heap is full. */
+    public long spareBytes() {
+        return Math.max(0, limitBytes / 2 - usedBytes());
+    }
+
     private long usedBytes() {
         MvccStore keyValues = dependencies.keyValues().get();
         long engine = dependencies.engineBytes().getAsLong();

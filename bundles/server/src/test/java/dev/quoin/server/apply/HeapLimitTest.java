@@ -54,6 +54,19 @@ class HeapLimitTest {
     }
 
     @Test
+    void lendsHeapOnlyUntilHalfOfTheLimitIsUsed() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            HeapLimit limit = limit(state);
+            long whenEmpty = limit.spareBytes();
+            assertThat(whenEmpty).isBetween(60_000L, 75_000L);
+            engineBytes = 1_000;
+            assertThat(limit.spareBytes()).isEqualTo(whenEmpty - 1_000);
+            engineBytes = 75_001;
+            assertThat(limit.spareBytes()).isZero();
+        }
+    }
+
+    @Test
     void refusesOnlyLargeDeletionsOfDataThatAMemberWithMoreMemoryWrote() throws Exception {
         try (KeyValueState state = new KeyValueState(new ManualClock())) {
             for (int i = 0; i < 3_000; i++) {

@@ -2,6 +2,7 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.RawHttp2;
@@ -9,15 +10,23 @@ import dev.quoin.itests.support.RawHttp2.Frame;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +147,54 @@ class ConnectionLimitsTest {
                 }
                 server.awaitExit();
             }
+        }
+    }
+
+    /** Three eighths of this heap hold fewer than 3,072 connections. */
+    @Test
+    void idleConnectionsUseTheHeapOfTheKeysUntilTheKeysNeedIt() throws Exception {
+        List<Socket> held = new ArrayList<>();
+        try (Server server = Server.start(Kind.QUOIN, directory.resolve("data"), Map.of("QUOIN_HEAP", "96m"));
+                RawHttp2 writer = new RawHttp2(server.clientPort(), PATIENCE_MILLIS)) {
+            writer.roundTrip();
+            Await.until("the member takes more than its share", () -> fill(server, held) > 3_072);
+            assertThat(server.page("/health")).contains("true");
+            try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
+                silent.setSoTimeout(PATIENCE_MILLIS / 2);
+                assertThat(silent.getInputStream().read()).isNegative();
+            }
+
+            Random random = new Random(1);
+            for (int i = 0; i < 80; i++) {
+                byte[] key = new byte[200_000];
+                random.nextBytes(key);
+                int put = writer.call("KV/Put");
+                PutRequest request =
+                        PutRequest.newBuilder().setKey(ByteString.copyFrom(key)).build();
+                writer.data(put, RawHttp2.message(request.toByteArray()), true);
+                assertThat(writer.answered(put)).isTrue();
+            }
+            server.awaitLine("the keys need their memory");
+            writer.roundTrip();
+        } finally {
+            for (Socket socket : held) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Adds idle HTTP/2 connections until the member refuses one, and returns the number of all. */
+    private static int fill(Server server, List<Socket> held) throws IOException {
+        byte[] preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
+        while (true) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort());
+            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.getOutputStream().write(preface);
+            if (socket.getInputStream().read() < 0) {
+                socket.close();
+                return held.size();
+            }
+            held.add(socket);
         }
     }
 

@@ -98,6 +98,12 @@ public final class RawHttp2 implements AutoCloseable {
     /** Connects to a member with {@code --auto-tls}, and trusts the certificate in its data directory. */
     public static RawHttp2 withTls(int port, Path data, int readMillisMax)
             throws IOException, GeneralSecurityException {
+        return new RawHttp2(tlsSocket(port, data, "h2"), readMillisMax);
+    }
+
+    /** Returns a socket for {@link #withTls} that offers the given protocols, before its handshake. */
+    public static SSLSocket tlsSocket(int port, Path data, String... protocols)
+            throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         try (InputStream pem = Files.newInputStream(data.resolve("fixtures/client/cert.pem"))) {
@@ -110,9 +116,9 @@ public final class RawHttp2 implements AutoCloseable {
         context.init(null, trust.getTrustManagers(), null);
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
         SSLParameters parameters = socket.getSSLParameters();
-        parameters.setApplicationProtocols(new String[] {"h2"});
+        parameters.setApplicationProtocols(protocols);
         socket.setSSLParameters(parameters);
-        return new RawHttp2(socket, readMillisMax);
+        return socket;
     }
 
     private RawHttp2(Socket socket, int readMillisMax) throws IOException {

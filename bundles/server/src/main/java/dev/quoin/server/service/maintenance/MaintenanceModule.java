@@ -1,8 +1,10 @@
 package dev.quoin.server.service.maintenance;
 
 import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.ApplyTimes;
+import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.raft.Applier;
 import dev.quoin.server.service.MemberContext;
@@ -61,6 +63,7 @@ public final class MaintenanceModule {
 
     /** Schedules the checks of free space and of orphaned alarms, which run only while {@code ready} is true. */
     public void start(BooleanSupplier ready) {
+        HeapLimit heap = member.quota().heapLimit();
         SpaceWatch space = new SpaceWatch(
                 new PacedFreeSpace(
                         new FreeSpace(
@@ -68,7 +71,7 @@ public final class MaintenanceModule {
                         member.loop()::logBytesWritten),
                 member.options().safeguards().diskSpaceAlarm(),
                 member.loop()::logBytesWritten,
-                member.quota().heapLimit(),
+                heap,
                 pipeline.conditions(),
                 pipeline.noSpace(),
                 member.meters());
@@ -76,6 +79,7 @@ public final class MaintenanceModule {
             // In a replay the v2 tree is older than the keys, so their sum is a size that the state never had.
             if (ready.getAsBoolean()) {
                 space.run();
+                MemoryBudget.PROCESS.setSpareHeapBytes(heap == null ? 0 : heap.spareBytes());
             }
         });
         OrphanedAlarms orphaned =
