@@ -39,6 +39,8 @@ tests:
   - {series: 'etcd_operator_cluster_rollout_stopped{namespace="good"}', values: '0+0x40'}
   - {series: 'etcd_operator_cluster_alarms{namespace="bad"}', values: '1+0x40'}
   - {series: 'etcd_operator_cluster_alarms{namespace="good"}', values: '0+0x40'}
+  - {series: 'etcd_operator_crd_outdated{namespace="bad"}', values: '1+0x40'}
+  - {series: 'etcd_operator_crd_outdated{namespace="good"}', values: '0+0x40'}
   - {series: 'etcd_operator_leader{namespace="bad"}', values: '0+0x40'}
   - {series: 'etcd_operator_leader{namespace="good"}', values: '1+0x40'}
   - {series: 'etcd_operator_backups_failing{namespace="bad"}', values: '1+0x40'}
@@ -47,4 +49,4 @@ tests:
   - expr: count by (namespace) (ALERTS{alertstate="firing"})
     eval_time: 30m
     exp_samples:
-    - {labels: '{namespace="bad"}', value: 16}
+    - {labels: '{namespace="bad"}', value: 17}

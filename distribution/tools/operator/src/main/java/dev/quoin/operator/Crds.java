@@ -16,8 +16,7 @@ final class Crds {
     private Crds() {}
 
     static void install(KubernetesClient kubernetes, Class<? extends HasMetadata> type) {
-        String file = "crds/" + HasMetadata.getPlural(type) + ".yaml";
-        try (InputStream yaml = Objects.requireNonNull(Crds.class.getResourceAsStream(file), file)) {
+        try (InputStream yaml = open(type)) {
             var definition =
                     kubernetes.apiextensions().v1().customResourceDefinitions().load(yaml);
             definition.fieldManager("etcd-operator").forceConflicts().serverSideApply();
@@ -25,6 +24,11 @@ final class Crds {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static InputStream open(Class<? extends HasMetadata> type) {
+        String file = "crds/" + HasMetadata.getPlural(type) + ".yaml";
+        return Objects.requireNonNull(Crds.class.getResourceAsStream(file), file);
     }
 
     private static boolean established(CustomResourceDefinition definition) {

@@ -1,5 +1,6 @@
 package dev.quoin.operator;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.quoin.operator.backup.BackupReconciler;
 import dev.quoin.operator.backup.EtcdBackup;
 import dev.quoin.operator.cluster.ClusterReconciler;
@@ -25,13 +26,17 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Wires the reconcilers to the Java Operator SDK. They run only while this process holds the Lease. */
 final class EtcdOperator {
     private static final String LEASE = "etcd-operator";
     private static final int CONCURRENT_RECONCILES_MAX = 16;
+    private static final int CRD_CHECK_SECONDS = 30;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final KubernetesClient kubernetes;
@@ -63,6 +68,21 @@ final class EtcdOperator {
         operator.start();
         Runtime.getRuntime().addShutdownHook(new Thread(operator::stop, "stop"));
         started.set(true);
+        checkCrds();
+    }
+
+    /** The first check leaves the API server time to publish the CRDs that this process has installed. */
+    private void checkCrds() {
+        CrdCheck check = new CrdCheck(kubernetes, metrics, text -> events.warning(lease(), "OutdatedCRDs", text));
+        var unused = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+                        .setNameFormat("crd-check")
+                        .setDaemon(true)
+                        .build())
+                .scheduleWithFixedDelay(
+                        () -> check.run(Instant.now()),
+                        flags.createCrd() ? CRD_CHECK_SECONDS : 0,
+                        CRD_CHECK_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     private void registerReconcilers(Operator operator) {
@@ -98,18 +118,22 @@ final class EtcdOperator {
                 new RestoreReconciler(kubernetes, scope, metrics, stores, work, self, clock));
     }
 
-    private LeaderElectionConfiguration election() {
-        Lease lease = new LeaseBuilder()
+    /** What the events about the operator itself refer to. */
+    private Lease lease() {
+        return new LeaseBuilder()
                 .withNewMetadata()
                 .withName(LEASE)
                 .withNamespace(scope.namespace())
                 .endMetadata()
                 .build();
+    }
+
+    private LeaderElectionConfiguration election() {
         Metrics.Family leader = metrics.gauge("etcd_operator_leader", "Whether this process holds the Lease");
         leader.set(0);
         Runnable elected = () -> {
             leader.set(1);
-            events.normal(lease, "LeaderElection", scope.podName() + " became leader");
+            events.normal(lease(), "LeaderElection", scope.podName() + " became leader");
         };
         return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
                 .withLeaseNamespace(scope.namespace())

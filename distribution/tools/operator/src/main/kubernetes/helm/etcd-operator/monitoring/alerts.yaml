@@ -86,6 +86,12 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: '{{ $labels.Namespace }}/{{ $labels.ClusterName }} has an alarm and refuses writes. See status.alarms of the EtcdCluster.'
+  - alert: EtcdOperatorCrdsOutdated
+    expr: max by (namespace) (etcd_operator_crd_outdated) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The CRDs are older than the operator in {{ $labels.namespace }}. Run kubectl apply -f kubernetes/crds/ in the unpacked tarball of its release.'
   - alert: EtcdOperatorWithoutLeader
     expr: max by (namespace) (etcd_operator_leader) == 0
     for: 5m
