@@ -12,7 +12,7 @@ rules:
 - apiGroups: [""]
   resources: [pods, persistentvolumeclaims]
   verbs: [get, list, watch, create, patch, update, delete]
-# The readiness gate of a new member.
+# The readiness gate of a member.
 - apiGroups: [""]
   resources: [pods/status]
   verbs: [update]

@@ -90,7 +90,9 @@ final class ClusterScenarioTest {
         cluster.awaitSteady(3);
         try (Writer writer = new Writer(cluster)) {
             Pod seed = cluster.pods().stream()
-                    .filter(pod -> pod.getSpec().getReadinessGates().isEmpty())
+                    .filter(pod -> pod.getMetadata()
+                            .getAnnotations()
+                            .containsKey("etcd.database.coreos.com/initial-cluster-state"))
                     .findFirst()
                     .orElseThrow();
             Node.signal(seed, "STOP");

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -25,6 +26,10 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +46,11 @@ public final class ClusterObjects {
 
     /** Bad Request and Unprocessable Entity. */
     private static final Set<Integer> INVALID = Set.of(400, 422);
+
+    /** A member that shuts down waits up to seven seconds for its requests. */
+    private static final Duration STOP_WAIT_MAX = Duration.ofSeconds(15);
+
+    private static final int STOP_POLL_MILLIS = 200;
 
     private final KubernetesClient kubernetes;
     private final EtcdCluster cluster;
@@ -150,8 +160,46 @@ public final class ClusterObjects {
         kubernetes.resource(object).delete();
     }
 
-    void updateStatus(HasMetadata object) {
-        kubernetes.resource(object).updateStatus();
+    /** Lets a pod become ready. Does nothing if its gate is open. */
+    public void openGate(Pod pod, Instant now) {
+        if (!PodStates.isTrue(pod, Labels.VOTER_GATE)) {
+            setGate(pod, new PodConditionBuilder().withStatus("True"), now);
+        }
+    }
+
+    void closeGate(Pod pod, Instant now) {
+        setGate(pod, new PodConditionBuilder().withStatus("False").withReason(Labels.LEAVING), now);
+    }
+
+    private void setGate(Pod pod, PodConditionBuilder gate, Instant now) {
+        Pod changed = pod.edit()
+                .editOrNewStatus()
+                .removeMatchingFromConditions(condition -> Labels.VOTER_GATE.equals(condition.getType()))
+                .addToConditions(gate.withType(Labels.VOTER_GATE)
+                        .withLastTransitionTime(
+                                now.truncatedTo(ChronoUnit.SECONDS).toString())
+                        .build())
+                .endStatus()
+                .build();
+        kubernetes.resource(changed).updateStatus();
+    }
+
+    /** Deletes a pod, and waits for a limited time until its member has shut down. */
+    void stop(Pod pod) throws InterruptedIOException {
+        delete(pod);
+        long deadline = System.nanoTime() + STOP_WAIT_MAX.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            Pod current = kubernetes.resource(pod).get();
+            if (current == null || PodStates.stopped(current)) {
+                return;
+            }
+            try {
+                Thread.sleep(STOP_POLL_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the operator is stopping");
+            }
+        }
     }
 
     /** Asks the API server whether it would accept an object that was built from the given field of the spec. */

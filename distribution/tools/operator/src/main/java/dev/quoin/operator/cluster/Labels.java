@@ -62,8 +62,11 @@ public final class Labels {
 
     static final String DEFRAGMENTED = EtcdCluster.GROUP + "/defragmented";
 
-    /** The readiness gate that keeps learners out of the client service and the disruption budget. */
+    /** The readiness gate that keeps learners and leaving members out of the client service and the disruption budget. */
     static final String VOTER_GATE = EtcdCluster.GROUP + "/voter";
+
+    /** The reason of that gate's condition while the member is about to be removed. */
+    static final String LEAVING = "Leaving";
 
     private Labels() {}
 

@@ -146,9 +146,7 @@ public final class MemberPods {
 
     /** A member that was added to the given ones. It is not ready before it votes. */
     Pod joining(String name, Collection<String> members, boolean claim) {
-        Pod pod = pod(name, current(), existing(name, members), claim);
-        pod.getSpec().setReadinessGates(List.of(new PodReadinessGate(Labels.VOTER_GATE)));
-        return pod;
+        return pod(name, current(), existing(name, members), claim);
     }
 
     /** A member on its existing claim. Without data there it cannot start a cluster of its own. */
@@ -279,6 +277,7 @@ public final class MemberPods {
                 .withVolumes(volumes.volumes())
                 // An emptyDir outlives a restart of the container, but not a failed pod.
                 .withRestartPolicy("Always")
+                .withReadinessGates(new PodReadinessGate(Labels.VOTER_GATE))
                 .withHostname(name)
                 .withSubdomain(cluster.getMetadata().getName())
                 .withServiceAccountName(policy.serviceAccountName())

@@ -35,6 +35,12 @@ final class PodStates {
     /** Twice the longest delay with which the kubelet restarts a container. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
+    /** How long kube-proxy gets to notice that a pod is not ready. Kubernetes does not tell when it has. */
+    private static final Duration DRAIN = Duration.ofSeconds(5);
+
+    /** Applies instead if the kubelet does not report the closed gate, or its clock is ahead. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(30);
+
     private PodStates() {}
 
     static ClusterState.Pod of(Pod pod, ClusterSpec spec, MemberPods template, Instant now) {
@@ -70,6 +76,9 @@ final class PodStates {
                         case RESTARTED ->
                             !Labels.annotation(pod, Labels.RESTARTED).isEmpty();
                         case GATED -> hasGate && !isTrue(pod, Labels.VOTER_GATE);
+                        case GATE_OPEN -> hasGate && isTrue(pod, Labels.VOTER_GATE);
+                        case LEAVING -> leavingSince(pod).isPresent();
+                        case DRAINED -> drained(pod, now);
                     };
             if (holds) {
                 flags.add(flag);
@@ -77,6 +86,28 @@ final class PodStates {
         }
         Instant defragmented = time(Labels.annotation(pod, Labels.DEFRAGMENTED), created);
         return new ClusterState.Pod(flags, peers(pod), due(spec.defragmentation(), defragmented, now));
+    }
+
+    private static Optional<Instant> leavingSince(Pod pod) {
+        return condition(pod, Labels.VOTER_GATE)
+                .filter(gate -> Labels.LEAVING.equals(gate.getReason()))
+                .map(gate -> time(gate.getLastTransitionTime(), Instant.EPOCH));
+    }
+
+    private static boolean drained(Pod pod, Instant now) {
+        boolean unrouted =
+                !isTrue(pod, "Ready") && !now.isBefore(downSince(pod, now).plus(DRAIN));
+        return leavingSince(pod)
+                .filter(since -> !now.isBefore(since.plus(unrouted ? DRAIN : DRAIN_MAX)))
+                .isPresent();
+    }
+
+    /** Whether the etcd container has ended, or has yet to start. */
+    static boolean stopped(Pod pod) {
+        return status(pod).getContainerStatuses().stream()
+                .noneMatch(it -> EtcdContainer.NAME.equals(it.getName())
+                        && it.getState() != null
+                        && it.getState().getRunning() != null);
     }
 
     /** When a pod stopped being ready, or was deleted: its successor on the claim is worth waiting for. */
@@ -205,7 +236,7 @@ final class PodStates {
                 .findFirst();
     }
 
-    private static boolean isTrue(Pod pod, String type) {
+    static boolean isTrue(Pod pod, String type) {
         return condition(pod, type).filter(it -> "True".equals(it.getStatus())).isPresent();
     }
 

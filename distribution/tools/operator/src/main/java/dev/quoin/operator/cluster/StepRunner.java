@@ -8,7 +8,6 @@ import dev.quoin.operator.plan.Step;
 import dev.quoin.operator.runtime.Events;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -56,13 +55,18 @@ final class StepRunner {
             events.normal(
                     cluster, "Member Promoted", "Learner " + promote.member().name() + " promoted to a voter");
         } else if (step instanceof Step.OpenGate gate) {
-            openGate(pod(gate.name()), now);
+            objects.openGate(pod(gate.name()), now);
+        } else if (step instanceof Step.CloseGate gate) {
+            objects.closeGate(pod(gate.name()), now);
         } else if (step instanceof Step.RestartMember restart) {
             objects.create(template.restarted(claim(restart.name()), peers()));
             events.normal(cluster, "Member Restarted", "Member " + restart.name() + " restarted on its volume");
         } else if (step instanceof Step.MoveLeader move) {
             etcd.moveLeader(via(), move.to().id());
         } else if (step instanceof Step.RemoveMember remove) {
+            if (state.mayStopFirst(remove)) {
+                objects.stop(pod(remove.member().name()));
+            }
             remove(remove.member(), remove.cause());
         } else if (step instanceof Step.Reject reject) {
             String rejection =
@@ -135,18 +139,6 @@ final class StepRunner {
             objects.create(claim);
         });
         return wanted.isPresent();
-    }
-
-    private void openGate(Pod pod, Instant now) {
-        pod.getStatus().getConditions().removeIf(condition -> Labels.VOTER_GATE.equals(condition.getType()));
-        pod.getStatus()
-                .getConditions()
-                .add(new PodConditionBuilder()
-                        .withType(Labels.VOTER_GATE)
-                        .withStatus("True")
-                        .withLastTransitionTime(now.toString())
-                        .build());
-        objects.updateStatus(pod);
     }
 
     private void remove(Member member, Step.Cause cause) throws IOException {

@@ -82,7 +82,13 @@ public record ClusterState(
         /** It was created on an existing claim. */
         RESTARTED,
         /** Its readiness gate is closed. */
-        GATED
+        GATED,
+        /** Its readiness gate is open. The first and the restarted members of releases up to 1.4.0 have no gate. */
+        GATE_OPEN,
+        /** Its gate was closed again, because its member is about to be removed. */
+        LEAVING,
+        /** It is leaving, and Services have had the time to stop sending it new connections. */
+        DRAINED
     }
 
     /**
@@ -143,6 +149,23 @@ public record ClusterState(
                         .getOrDefault(member.name(), MemberChecks.PASSED)
                         .failures()
                         .isEmpty();
+    }
+
+    /**
+     * Whether a voter may be shut down before it is removed. A member that shuts down sends its connected clients elsewhere, while
+     * one that was removed fails their requests. The others must be a quorum without it, and its claim must be there to restart it.
+     */
+    public boolean mayStopFirst(Step.RemoveMember removal) {
+        Member member = removal.member();
+        long others = active().stream()
+                .filter(other -> other.healthy() && !other.equals(member))
+                .count();
+        return removal.cause() != Step.Cause.DEAD
+                && !member.pending()
+                && !member.leader()
+                && pods.containsKey(member.name())
+                && claims.containsKey(member.name())
+                && others >= majority(voters().size());
     }
 
     /** Both the operator and the kubelet have seen it fail for the whole timeout. */

@@ -21,13 +21,14 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>Membership changes only with a quorum, and only if the healthy voters are still a majority afterwards. The one
  *       exception is the second member of a cluster without learners.
- *   <li>A pod or claim that may hold data is deleted only after its member was removed, as confirmed by a quorum.
+ *   <li>A claim, or a pod without one, that may hold data is deleted only after its member was removed, as confirmed by a quorum.
  *       A voter's claim stays until the cluster has its size again and all members are healthy.
  *   <li>A member that still has its data is given up only after the timeout, which runs only while there is a quorum.
  *       A member that is starting has a longer one.
  *   <li>An outdated member is replaced by a new one, which joins first. So an image that does not start harms nothing,
  *       and no image has to read the data directory of another.
  *   <li>A new member votes and gets clients, and an outdated one leaves, only if {@link RolloutGuard} has no objection.
+ *   <li>A working voter leaves the client Service before it is removed; see {@link Gates}.
  * </ul>
  */
 public final class Planner {
@@ -44,6 +45,11 @@ public final class Planner {
     }
 
     public static Step next(ClusterState state) {
+        Step planned = plan(state);
+        return new Gates(state).before(planned).orElse(planned);
+    }
+
+    private static Step plan(ClusterState state) {
         if (!state.quorum()) {
             return RecoveryPlanner.next(state);
         }
@@ -75,6 +81,7 @@ public final class Planner {
         for (Member member : state.active()) {
             if (member.healthy()
                     && state.is(member, Flag.GATED)
+                    && !state.is(member, Flag.LEAVING)
                     && guard.against(member).isEmpty()) {
                 return Optional.of(new Step.OpenGate(member.name()));
             }

@@ -109,7 +109,7 @@ final class RolloutGuard {
     private Optional<Objection> unreadyPod(Member member) {
         if (state.is(member, Flag.READY)
                 || state.is(member, Flag.OUTDATED)
-                || outdated.stream().noneMatch(old -> state.is(old, Flag.READY))) {
+                || outdated.stream().noneMatch(old -> state.is(old, Flag.READY) || state.is(old, Flag.LEAVING))) {
             return Optional.empty();
         }
         return object(

@@ -47,6 +47,9 @@ public sealed interface Step {
     /** Lets the pod of a voter become ready. */
     record OpenGate(String name) implements Step {}
 
+    /** Takes the pod of a voter that is about to be removed out of the client Service. */
+    record CloseGate(String name) implements Step {}
+
     /** Creates a pod on its existing claim. */
     record RestartMember(String name) implements Step {}
 
@@ -54,7 +57,8 @@ public sealed interface Step {
 
     /**
      * Removes a member from etcd's list. Its pod and claim follow with {@link DeletePod} and {@link DeleteClaim}. The claim
-     * of a member that never voted is deleted at once, so that failed attempts to join do not fill the storage.
+     * of a member that never voted is deleted at once, so that failed attempts to join do not fill the storage. A voter that
+     * {@link ClusterState#mayStopFirst may stop first} loses its pod just before.
      */
     record RemoveMember(Member member, Cause cause) implements Step {}
 

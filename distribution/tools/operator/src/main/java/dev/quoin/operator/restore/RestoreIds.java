@@ -76,7 +76,10 @@ record RestoreIds(List<Entry> entries) {
     }
 
     /** Refuses a restore that may have lost its ID: the API server drops the field if the CRD is older than 1.4.0. */
-    static void requireField(KubernetesClient kubernetes, EtcdRestore restore) throws IOException {
+    void refuseDroppedId(KubernetesClient kubernetes, EtcdRestore restore, RestoreSpec spec) throws IOException {
+        if (entries.isEmpty() || !spec.id().isEmpty()) {
+            return;
+        }
         PatchContext dryRun = new PatchContext.Builder()
                 .withPatchType(PatchType.JSON_MERGE)
                 .withDryRun(List.of("All"))

@@ -147,9 +147,7 @@ final class RestoreRun {
         RestoreTarget target = new RestoreTarget(kubernetes, cluster);
         requireClaimable(target);
         RestoreHistory history = target.history();
-        if (spec.id().isEmpty() && !history.ids().entries().isEmpty()) {
-            RestoreIds.requireField(kubernetes, restore);
-        }
+        history.ids().refuseDroppedId(kubernetes, restore, spec);
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
         List<String> warnings = new ArrayList<>();
@@ -293,6 +291,9 @@ final class RestoreRun {
             services.events().normal(target.cluster(), "Restoring", "Replaced all members by " + planned.member());
         } else if (SeedPod.ended(pod) || (!problem.isEmpty() && template.outdated(pod))) {
             kubernetes.resource(pod).delete();
+        } else {
+            new ClusterObjects(kubernetes, target.cluster())
+                    .openGate(pod, services.clock().instant());
         }
         write(
                 RestoreStatus.RESTORING,

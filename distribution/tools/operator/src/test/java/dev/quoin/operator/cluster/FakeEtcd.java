@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** An etcd cluster whose members answer as soon as their pods run. It records the changes that it is asked for. */
@@ -20,6 +21,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     final Set<String> down = new HashSet<>();
     final List<Alarm> alarms = new ArrayList<>();
     Function<String, MemberChecks> checks = name -> MemberChecks.PASSED;
+    Consumer<String> atRemoval = name -> {};
     boolean v2Keys;
     String version = "3.5.33";
     long clusterId = 0xa;
@@ -108,6 +110,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
 
     @Override
     public void remove(String via, long id) {
+        atRemoval.accept(name(id));
         calls.add("remove " + name(id));
         members.remove(name(id));
     }

@@ -150,11 +150,18 @@ final class MockCluster {
         };
     }
 
+    boolean isDraining() {
+        return status() != null && String.valueOf(status().reason()).contains("to leave the client Service");
+    }
+
     /** Reconciles until a pass changes nothing. */
     void settle() {
         for (int i = 0; i < PASSES_MAX; i++) {
             if (pass().orElseThrow().toSeconds() > 0) {
-                return;
+                if (!isDraining()) {
+                    return;
+                }
+                clockOffset = clockOffset.plusSeconds(30);
             }
         }
         throw new AssertionError("does not settle: " + etcd.calls);

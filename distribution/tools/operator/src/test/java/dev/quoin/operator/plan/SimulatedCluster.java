@@ -51,6 +51,7 @@ final class SimulatedCluster {
         boolean hung;
         boolean due;
         long readyAt;
+        long drainedAt;
 
         /** Its node is down until then. */
         long returnsAt;
@@ -90,6 +91,7 @@ final class SimulatedCluster {
     boolean bootstrapped;
     long committed;
     private String leader = "";
+    private ClusterState observed;
     private int names;
     private long term;
     private long lastWithoutQuorum;
@@ -171,6 +173,9 @@ final class SimulatedCluster {
         pods.forEach((name, pod) -> {
             if (!pod.running && alive(pod) && random.nextBoolean()) {
                 start(name, pod);
+            }
+            if (pod.flags.contains(Flag.LEAVING) && time >= pod.drainedAt) {
+                pod.flags.add(Flag.DRAINED);
             }
             if (up(name) && quorum() && !pod.flags.contains(Flag.GATED)) {
                 pod.readyAt = time;
@@ -276,6 +281,7 @@ final class SimulatedCluster {
                 Set.of(),
                 specs.findings(answering));
         specs.checkStatus(state);
+        observed = state;
         return timer.observe(
                 state,
                 term,
@@ -296,6 +302,8 @@ final class SimulatedCluster {
                         pod.policy != spec,
                         Flag.READY,
                         up(name) && quorum() && !flags.contains(Flag.GATED),
+                        Flag.GATE_OPEN,
+                        !flags.contains(Flag.GATED),
                         Flag.STARTING,
                         starting(pod),
                         Flag.STALLED,
@@ -319,7 +327,11 @@ final class SimulatedCluster {
             return;
         }
         specs.apply(step, killed);
-        if (!applyToEtcd(step, killed)) {
+        boolean stopsFirst = step instanceof Step.RemoveMember removal && observed.mayStopFirst(removal);
+        if (stopsFirst) {
+            end(((Step.RemoveMember) step).member().name(), Flag.TERMINATING);
+        }
+        if (!(stopsFirst && killed) && !applyToEtcd(step, killed)) {
             applyToKubernetes(step, killed);
         }
         if (hadQuorum && !secondVoter) {
@@ -397,8 +409,12 @@ final class SimulatedCluster {
         } else if (step instanceof Step.SealSeed seal) {
             pods.get(seal.name()).flags.remove(Flag.SEED);
         } else if (step instanceof Step.OpenGate gate) {
-            assertThat(members.get(gate.name()).learner).isFalse();
-            pods.get(gate.name()).flags.remove(Flag.GATED);
+            assertThat(observed.members())
+                    .noneMatch(it -> it.learner() && it.name().equals(gate.name()));
+            pods.get(gate.name()).flags.removeAll(Set.of(Flag.GATED, Flag.LEAVING, Flag.DRAINED));
+        } else if (step instanceof Step.CloseGate gate) {
+            pods.get(gate.name()).flags.addAll(Set.of(Flag.GATED, Flag.LEAVING));
+            pods.get(gate.name()).drainedAt = time + 2;
         } else if (step instanceof Step.DeletePod delete) {
             Pod pod = pods.get(delete.name());
             if (bootstrapped
@@ -438,7 +454,7 @@ final class SimulatedCluster {
     private void addPod(String name, Flag flag, int podSpec, Disk disk) {
         assertThat(pods).doesNotContainKey(name);
         Pod pod = new Pod();
-        pod.flags.add(flag);
+        pod.flags.addAll(List.of(flag, Flag.GATED));
         pod.spec = podSpec;
         pod.policy = spec;
         pod.readyAt = time;

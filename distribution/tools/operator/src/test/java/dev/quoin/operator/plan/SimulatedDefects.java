@@ -80,10 +80,17 @@ final class SimulatedDefects {
             alarms.removeIf(name -> name.hashCode() == disarm.alarm().memberId());
         } else if (step instanceof Step.RemoveMember remove
                 && remove.cause() == Step.Cause.OUTDATED
-                && serves(remove.member().name())) {
+                && cluster.pods.get(remove.member().name()).flags.contains(ClusterState.Flag.LEAVING)
+                && defect(remove.member().name()).isEmpty()) {
             assertThat(cluster.voters().stream().filter(name -> current(name) && cluster.members.get(name).started))
                     .as("the successors when a member that serves is retired")
                     .allMatch(this::serves);
+        }
+        if (step instanceof Step.RemoveMember remove && remove.cause() == Step.Cause.OUTDATED) {
+            assertThat(cluster.pods.get(remove.member().name()).flags)
+                    .as("the pod of a retired member gets no new connections")
+                    .contains(ClusterState.Flag.GATED)
+                    .matches(it -> it.contains(ClusterState.Flag.DRAINED) || !it.contains(ClusterState.Flag.LEAVING));
         }
     }
 

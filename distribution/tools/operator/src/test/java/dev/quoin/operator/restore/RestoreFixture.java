@@ -140,10 +140,17 @@ abstract class RestoreFixture {
         for (int pass = 0; reconcile(name).isPresent(); pass++) {
             assertThat(pass).as(status(name) + log.toString(UTF_8)).isLessThan(PASSES_MAX);
             acknowledge();
-            if (API.names("pods").contains(seed(name)) && runInitContainer(seed(name)) == 0) {
+            if (gateIsOpen(seed(name)) && runInitContainer(seed(name)) == 0) {
                 API.apply("Pod", seed(name), "status: {conditions: [{type: Ready, status: 'True'}]}");
             }
         }
+    }
+
+    private static boolean gateIsOpen(String pod) {
+        return API.get("pods/" + pod)
+                .at("/status/conditions")
+                .findValuesAsText("type")
+                .contains(EtcdCluster.GROUP + "/voter");
     }
 
     static void acknowledge() {
