@@ -104,7 +104,7 @@ public final class Membership {
     /** Whether a member is a learner. Until the entry that adds it is applied, the list from {@link #joins} decides. */
     public boolean learner(long id) {
         ClusterMember member = member(id);
-        return member == null ? learnersAtJoining.contains(id) : member.learner();
+        return member == null ? learnersAtJoining.contains(id) && !removed(id) : member.learner();
     }
 
     /** Records the members of the cluster that this member joins. Call it before the member serves. */

@@ -28,5 +28,7 @@ class MembershipTest {
         assertThat(membership.learner(2)).isTrue();
         membership.updateRaftAttributes(store.begin(), 2, URLS, false);
         assertThat(membership.learner(2)).isFalse();
+        membership.remove(store.begin(), 2, Removal.REQUESTED);
+        assertThat(membership.learner(2)).isFalse();
     }
 }
