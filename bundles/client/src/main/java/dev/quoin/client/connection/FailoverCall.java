@@ -7,7 +7,6 @@ import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,7 +44,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final CallOptions options;
     private final boolean repeatable;
-    private final Context context = Context.current();
+    private final CallLimits limits;
     private final SynchronizationContext serial =
             new SynchronizationContext((thread, failure) -> abort(printable(failure)));
     private final List<Q> messages = new ArrayList<>(1);
@@ -70,6 +68,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         this.channel = channel;
         this.method = method;
         this.options = options;
+        limits = new CallLimits(options);
         repeatable = RetryPolicy.isRepeatable(method, options);
     }
 
@@ -92,17 +91,12 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             connect(token);
             return;
         }
-        Deadline deadline = options.getDeadline();
-        Future<?> timeout = deadline == null
-                ? new CompletableFuture<Void>()
-                : channel.transport.schedule(
-                        () -> serial.execute(() -> fail(Status.DEADLINE_EXCEEDED.withDescription(
-                                "context deadline exceeded while authenticating"))),
-                        deadline.timeRemaining(TimeUnit.NANOSECONDS));
-        Calls.onDone(token, (value, failure) -> {
-            timeout.cancel(false);
-            serial.execute(() -> connect(token));
-        });
+        limits.beginUnboundedWait(channel.transport, CallLimits.UNAUTHENTICATED, this::stopWaiting);
+        Calls.onDone(token, (value, failure) -> serial.execute(() -> connect(token)));
+    }
+
+    private void stopWaiting(Status status) {
+        serial.execute(() -> fail(status));
     }
 
     private void connect(CompletableFuture<String> token) {
@@ -119,23 +113,24 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         if (endpoint != null
                 && !repeatable
                 && channel.endpoints.monitor.needsProbe(endpoint, waitingSince, remaining)) {
+            limits.beginWait(CallLimits.UNCHECKED, this::stopWaiting);
             waiter = channel.endpoints.awaitProbe(endpoint, remaining, () -> serial.execute(() -> connect(token)));
         } else if (endpoint != null || remaining <= 0 || token.isCompletedExceptionally()) {
             // Without a connection the attempt fails, and its status says why.
             unconnected = endpoint == null;
             attempt(endpoint == null ? channel.endpoints.current() : endpoint, token);
         } else {
+            limits.beginWait(CallLimits.UNCONNECTED, this::stopWaiting);
             waiter = channel.endpoints.awaitConnection(remaining, () -> serial.execute(() -> connect(token)));
         }
     }
 
     private long remainingNanos() {
-        long remaining = channel.failoverNanos - (System.nanoTime() - started);
-        Deadline deadline = options.getDeadline() == null ? context.getDeadline() : options.getDeadline();
-        return deadline == null ? remaining : Math.min(remaining, deadline.timeRemaining(TimeUnit.NANOSECONDS));
+        return Math.min(channel.failoverNanos - (System.nanoTime() - started), limits.remainingNanos());
     }
 
     private void attempt(Endpoint endpoint, CompletableFuture<String> token) {
+        limits.endWait();
         Metadata sent = new Metadata();
         sent.merge(headers);
         try {
@@ -158,13 +153,13 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         attempts++;
         AttemptProgress progress = new AttemptProgress(endpoint);
         SendTracer tracer = new SendTracer(bytes -> progress.part(firstMessage, bytes));
-        Context previous = context.attach();
+        Context previous = limits.context.attach();
         ClientCall<Q, R> call;
         try {
             call = endpoint.channel.newCall(
                     method, channel.transport.withCallbacks(options).withStreamTracerFactory(tracer));
         } finally {
-            context.detach(previous);
+            limits.context.detach(previous);
         }
         Attempt attempt = new Attempt(progress, token, call, tracer);
         if (channel.endpoints.monitor.isProbing()) {
@@ -253,6 +248,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private void fail(Status status) {
         if (!ended && delegate == null) {
             ended = true;
+            limits.endWait();
             if (waiter != null) {
                 waiter.wake();
             }
@@ -265,7 +261,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         Listener<R> responses = listener;
         if (responses != null) {
             Executor executor = options.getExecutor() == null ? channel.transport::dispatch : options.getExecutor();
-            executor.execute(() -> responses.onClose(status, trailers));
+            executor.execute(limits.context.wrap(() -> responses.onClose(status, trailers)));
         }
     }
 
@@ -370,7 +366,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         /** gRPC only knows that the attempt began too late, and not that the call had waited for a connection. */
         private Status explained(Status status) {
             return status.getCode() == Status.Code.DEADLINE_EXCEEDED && unconnected && attempts == 1 && !tracer.sent
-                    ? status.withDescription("context deadline exceeded while no endpoint accepted a connection")
+                    ? status.withDescription(CallLimits.UNCONNECTED.getDescription())
                     : status;
         }
 
