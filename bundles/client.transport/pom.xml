@@ -113,6 +113,16 @@
                   <pattern>dev.quoin.client.transport.netty</pattern>
                   <shadedPattern>dev.quoin.shaded.transport</shadedPattern>
                 </relocation>
+                <!-- The next two let an application's class loader be collected. -->
+                <relocation>
+                  <pattern>java.lang.ThreadLocal</pattern>
+                  <shadedPattern>dev.quoin.client.transport.bridge.UnloadableThreadLocal</shadedPattern>
+                </relocation>
+                <!-- No class has the new name. Netty then registers no events, whose classes Flight Recorder would keep. -->
+                <relocation>
+                  <pattern>jdk.jfr.FlightRecorder</pattern>
+                  <shadedPattern>dev.quoin.shaded.NoFlightRecorder</shadedPattern>
+                </relocation>
               </relocations>
               <filters>
                 <filter>

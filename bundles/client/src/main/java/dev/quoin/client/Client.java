@@ -385,7 +385,8 @@ public final class Client implements AutoCloseable {
     /**
      * Ends watches, caches, lease renewal, and the connections and threads that this client opened. It first closes its
      * registrations and each {@link Leadership}, and waits up to a second for the cluster to take back what was given up. Other
-     * leases are not revoked, so a lock that is still held is reported as lost, and expires.
+     * leases are not revoked, so a lock that is still held is reported as lost, and expires. It returns when the threads have
+     * ended, but waits only a second for a callback that is running.
      */
     @Override
     public void close() {

@@ -10,7 +10,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +24,7 @@ public final class Transport implements AutoCloseable {
     private static final int CLOSE_SECONDS_MAX = 1;
 
     private final Settings settings;
-    private final ThreadFactory threads = task -> {
-        Thread thread = new Thread(task, "etcd-client");
-        thread.setDaemon(true);
-        return thread;
-    };
+    private final ClientThreads threads = new ClientThreads();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
 
     // The pools are separate, because listeners wait for futures, and neither may keep a holder from hearing of its
@@ -176,11 +171,18 @@ public final class Transport implements AutoCloseable {
             timer.shutdown();
         }
         try {
+            closeDialerAndPools();
+            threads.awaitEnd(CLOSE_SECONDS_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeDialerAndPools() throws InterruptedException {
+        try {
             if (dialer != null) {
                 dialer.close(CLOSE_SECONDS_MAX);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
             loopThread.shutdown();
             List.of(listeners, futures, own).forEach(BlockingPool::close);

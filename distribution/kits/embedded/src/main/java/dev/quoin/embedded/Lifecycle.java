@@ -1,13 +1,18 @@
 package dev.quoin.embedded;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.quoin.embedded.runtime.Installation;
 import dev.quoin.embedded.runtime.Launched;
 import dev.quoin.embedded.runtime.OwnThread;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -23,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class Lifecycle {
     private static final Logger LOG = LoggerFactory.getLogger("dev.quoin.embedded");
     private static final long PROGRESS_SECONDS = 30;
+    private static final long CALLBACK_SECONDS_MAX = 1;
 
     private final ClassLoader host;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -34,6 +40,8 @@ final class Lifecycle {
 
     /** Runs when the start has succeeded or failed. */
     private final Runnable afterStart;
+
+    private final Set<Thread> spawned = Collections.newSetFromMap(new WeakHashMap<>());
 
     private volatile boolean leaving;
 
@@ -132,9 +140,10 @@ final class Lifecycle {
 
     /** Waits uninterruptibly, and returns whether the member was removed. It throws if the member has ended for another reason. */
     boolean awaitRemoval(Duration limit) {
-        if (!ending.thenApply(reason -> true)
-                .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
-                .join()) {
+        CountDownLatch ended = new CountDownLatch(1);
+        var unused = ending.thenRun(ended::countDown);
+        // Not completeOnTimeout: the JDK's timer thread would keep the application's class loader.
+        if (!Uninterruptibles.awaitUninterruptibly(ended, limit.toNanos(), TimeUnit.NANOSECONDS)) {
             return false;
         } else if (ending.join().filter(MemberException::isRemoved).isEmpty()) {
             throw new MemberException("the member has stopped, and only a running member can leave its cluster", false);
@@ -146,6 +155,21 @@ final class Lifecycle {
     void stop() {
         ending.complete(Optional.empty());
         OwnThread.await(stopped, MemberException::new);
+        awaitSpawned();
+    }
+
+    /** The wait has a limit, because these threads run the application's callbacks. A callback does not wait for the others. */
+    private void awaitSpawned() {
+        List<Thread> threads;
+        synchronized (spawned) {
+            threads = List.copyOf(spawned);
+        }
+        if (!threads.contains(Thread.currentThread())) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CALLBACK_SECONDS_MAX);
+            for (Thread thread : threads) {
+                Uninterruptibles.joinUninterruptibly(thread, end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        }
     }
 
     private void run(Installation installation, Launched member) {
@@ -230,6 +254,9 @@ final class Lifecycle {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
         thread.setContextClassLoader(host);
+        synchronized (spawned) {
+            spawned.add(thread);
+        }
         thread.start();
     }
 }

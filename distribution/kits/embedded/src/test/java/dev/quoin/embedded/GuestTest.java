@@ -91,12 +91,6 @@ class GuestTest {
             loader = memberLoaders().findFirst().map(WeakReference::new).orElseThrow();
         }
         assertThat(memberLoaders()).isEmpty();
-        // Java 17 keeps the last record type whose methods it has linked, so this one takes the place of the member's.
-        record Latest(String name) {}
-        assertThat(new Latest("a"))
-                .isEqualTo(new Latest("a"))
-                .hasSameHashCodeAs(new Latest("a"))
-                .hasToString("Latest[name=a]");
         // The JDK's caches hold classes softly. The JVM clears soft references before it refuses an allocation.
         int tooMany = (int) Math.min(Integer.MAX_VALUE - 8, Runtime.getRuntime().maxMemory() / Long.BYTES);
         // Its idle process reaper also refers to the classes that started it, for a minute.

@@ -33,6 +33,7 @@ final class CatchClausesTest {
             entry("watch/CatchUp", "It must end the watchers of a round, and the bundle does not embed gocompat."),
             entry("limits/MemberLimits", "Its periodic task must survive, and the bundle does not embed gocompat."),
             entry("runtime/OwnThread", "It hands whatever was thrown, unchanged, to the thread that waits."),
+            entry("runtime/RecordCaches", "The JDK's method that it calls declares Throwable."),
             entry("embedded/JoinTransport", "It runs the host's client settings, and the kit does not embed gocompat."),
             entry("embedded/Slf4jLogger", "It calls the host's appenders, and the kit does not embed gocompat."));
 

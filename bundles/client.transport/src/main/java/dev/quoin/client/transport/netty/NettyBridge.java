@@ -7,6 +7,7 @@ import dev.quoin.client.transport.bridge.BridgeChannel;
 import dev.quoin.client.transport.bridge.TlsSettings;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.util.concurrent.ConcurrentSkipListIntObjMultimap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
@@ -16,6 +17,11 @@ import javax.net.ssl.TrustManager;
 
 /** gRPC's Netty transport behind the bridge. The client creates the relocated copy of this class by its name. */
 public final class NettyBridge implements Bridge {
+    static {
+        // The finalizer of Netty's default allocator needs these classes, and a stopped web application can load none.
+        var unused = new ConcurrentSkipListIntObjMultimap<>(-1).iterator();
+    }
+
     @Override
     public Connector<BridgeChannel> connector(ThreadFactory threads, Executor blocking, Executor callbacks) {
         return new NettyConnector(threads, blocking, callbacks).map(GrpcChannel::new);

@@ -8,8 +8,8 @@ import dev.quoin.gocompat.netty.ProxyHandlers;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -31,13 +31,15 @@ import org.jspecify.annotations.Nullable;
 public final class NettyConnector implements Connector<ManagedChannel> {
     private final Executor blocking;
     private final Executor callbacks;
-    private final EventLoopGroup loop;
+
+    /** A group of loops would end on Netty's global thread, which outlives it. */
+    private final EventLoop loop;
 
     /** Names are looked up on {@code blocking}, and the listeners of calls run on {@code callbacks}. */
     public NettyConnector(ThreadFactory threads, Executor blocking, Executor callbacks) {
         this.blocking = blocking;
         this.callbacks = callbacks;
-        loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+        loop = new SingleThreadIoEventLoop(null, threads, NioIoHandler.newFactory());
     }
 
     @Override
@@ -124,7 +126,7 @@ public final class NettyConnector implements Connector<ManagedChannel> {
 
     @Override
     public boolean inEventLoop() {
-        return loop.next().inEventLoop();
+        return loop.inEventLoop();
     }
 
     @Override

@@ -198,6 +198,7 @@ public final class Installation implements AutoCloseable {
             throw new UncheckedIOException(e);
         } finally {
             directory.close();
+            RecordCaches.clear();
         }
     }
 }
