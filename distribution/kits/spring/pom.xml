@@ -68,6 +68,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <version>6.2.19</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The compiler reads these annotations on Spring Boot's Health. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -4,7 +4,6 @@ import dev.quoin.client.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -36,7 +35,7 @@ class AvailabilityConfiguration {
         @ConditionalOnBean(LocalMembers.class)
         interface WithMember {}
 
-        @Conditional(Copy.HasList.class)
+        @Conditional(Conditions.HasList.class)
         interface WithList {}
     }
 
@@ -56,13 +55,16 @@ class AvailabilityConfiguration {
             LeaderWait wait = new LeaderWait(
                     problem -> contacts.of(problem, members.getObject().clientUrls()), System::nanoTime);
             return new AvailabilityMonitor(publisher, () -> {
-                LocalMembers local = members.getObject();
+                LocalMembers local = members.getIfAvailable();
+                if (local == null) {
+                    return Optional.empty();
+                }
                 Optional<String> problem = Checks.firstProblem(local.checkReadiness());
                 return local.hasStopped() ? problem : wait.next(problem);
             });
         }
         return new AvailabilityMonitor(publisher, () -> {
-            List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
+            List<Checks.Check> checks = new ArrayList<>();
             members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
             // NOSPACE leaves all copies ready: they serve reads, and the deletions that end it.
             clients.ifUnique(client -> checks.addAll(List.of(Checks.read(client), Checks.alarms(client, "CORRUPT"))));

@@ -16,6 +16,8 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
@@ -25,9 +27,18 @@ import org.springframework.boot.ssl.SslBundles;
  * @param prefix what the names of the port's flags begin with: {@code peer-}, or nothing for the client port
  */
 record BundleFiles(Path directory, String prefix) {
+    private static final Logger LOG = LoggerFactory.getLogger(BundleFiles.class);
+
+    static void warnOfOptions(SslBundles bundles, String name, String advice) {
+        if (bundles.getBundle(name).getOptions().isSpecified()) {
+            LOG.warn("Quoin's starter ignores the options of the SSL bundle {}: {}", name, advice);
+        }
+    }
+
     /** Writes the files now and after each update of the bundle, and returns the flags that name them. */
     String[] flags(SslBundles bundles, String name) {
         SslBundle bundle = bundles.getBundle(name);
+        warnOfOptions(bundles, name, "set quoin.member.flags.cipher-suites and quoin.member.flags.tls-min-version");
         write(bundle);
         bundles.addBundleUpdateHandler(name, this::write);
         List<String> flags = new ArrayList<>(List.of("cert-file=" + file("identity"), "key-file=" + file("identity")));

@@ -13,10 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** The checks behind health and readiness. Each completes in time with its problem, or with empty. None writes to the cluster. */
+/** The checks behind health and readiness. Each ends with its problem, or with empty. None writes to the cluster. */
 final class Checks {
     static final long TIMEOUT_SECONDS = 3;
 
@@ -29,34 +31,57 @@ final class Checks {
 
     private Checks() {}
 
-    /** Waits for checks, and returns the problem of the first that has one. */
-    static Optional<String> firstProblem(List<CompletableFuture<Optional<String>>> checks) {
-        return checks.stream()
-                .map(CompletableFuture::join)
-                .flatMap(Optional::stream)
-                .findFirst();
+    /** A running check, and its result if it does not end in time. */
+    record Check(CompletableFuture<Optional<String>> problem, Optional<String> ifSilent) {
+        /** It avoids {@code completeOnTimeout}, whose timer thread would keep the application's class loader. */
+        private Optional<String> await(long end) {
+            try {
+                return problem.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                return ifSilent;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return Optional.of("the check was interrupted");
+            } catch (ExecutionException e) {
+                return Optional.of(String.valueOf(e.getCause()));
+            }
+        }
+    }
+
+    /** Waits for checks, returns the problem of the first that has one, and ends them all. */
+    static Optional<String> firstProblem(List<Check> checks) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        Optional<String> first =
+                checks.stream().flatMap(check -> check.await(end).stream()).findFirst();
+        checks.forEach(check -> check.problem().cancel(false));
+        return first;
     }
 
     /** Takes the first result of the client's own check, which chooses a linearizable read that its user is permitted. */
-    static CompletableFuture<Optional<String>> read(Client client) {
+    static Check read(Client client) {
         CompletableFuture<ConnectionState> first = new CompletableFuture<>();
         ConnectionMonitor monitor = client.onConnectionState(first::complete);
-        return first.completeOnTimeout(ConnectionState.CONNECTING, TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .thenApply(state -> {
-                    monitor.close();
-                    if (state == ConnectionState.CLOSED) {
-                        return Optional.of("CANCELLED: the client is closed");
-                    }
-                    return (state == ConnectionState.CONNECTING ? Optional.of(SILENT) : monitor.failure())
-                            .map(status -> status.getCode() + ": " + status.getDescription());
-                });
+        CompletableFuture<Optional<String>> problem = first.thenApply(state -> state == ConnectionState.CLOSED
+                ? Optional.of("CANCELLED: the client is closed")
+                : (state == ConnectionState.CONNECTING ? Optional.of(SILENT) : monitor.failure())
+                        .map(Checks::describe));
+        var unused = problem.whenComplete((result, failure) -> monitor.close());
+        return new Check(problem, Optional.of(describe(SILENT)));
+    }
+
+    private static String describe(Status status) {
+        return status.getCode() + ": " + status.getDescription();
     }
 
     /**
      * Looks for these alarms in a member's status, since the Alarm call would write to the log. A refused call is no problem of the
      * cluster, and {@link #read} reports one that cannot be reached.
      */
-    static CompletableFuture<Optional<String>> alarms(Client client, String... names) {
+    static Check alarms(Client client, String... names) {
+        return new Check(firstAlarm(client, names), Optional.empty());
+    }
+
+    private static CompletableFuture<Optional<String>> firstAlarm(Client client, String... names) {
         if (DENIED_STATUS.contains(client)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

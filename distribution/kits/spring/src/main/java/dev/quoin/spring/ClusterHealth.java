@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -26,7 +24,7 @@ final class ClusterHealth {
     private ClusterHealth() {}
 
     private static Map<String, Object> details(Client client, ObjectProvider<LocalMembers> members) {
-        List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
+        List<Checks.Check> checks = new ArrayList<>();
         members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
         checks.add(Checks.read(client));
         checks.add(Checks.alarms(client, "CORRUPT", "NOSPACE"));

@@ -48,7 +48,7 @@ record Contacts(QuoinProperties.@Nullable Member settings, Supplier<ClientSettin
         Property.credentials("member.join-", settings.joinUsername(), settings.joinPassword())
                 .accept(builder);
         try (Client cluster = builder.endpoints(settings.join()).build()) {
-            return Checks.read(cluster).join().isEmpty();
+            return Checks.firstProblem(List.of(Checks.read(cluster))).isEmpty();
         }
     }
 

@@ -19,10 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * This copy of an application that has {@code quoin.members}. It is a member if the list has its name, and otherwise a client.
@@ -33,39 +30,13 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 record Copy(MemberList list, String name, boolean leftOut) {
     private static final Logger LOG = LoggerFactory.getLogger(Copy.class);
 
-    /** Matches if there is a list. */
-    static final class HasList implements Condition {
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return of(context.getEnvironment()).isPresent();
-        }
-    }
-
-    /** Matches unless this copy is left out. */
-    static final class NotLeftOut implements Condition {
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return !isLeftOut(context.getEnvironment());
-        }
-    }
-
-    /** Matches unless there is a list that neither has this copy nor has left it out. */
-    static final class MayBeMember implements Condition {
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return of(context.getEnvironment())
-                    .map(copy -> copy.isListed() || copy.leftOut())
-                    .orElse(true);
-        }
-    }
-
     static boolean isLeftOut(Environment environment) {
         return of(environment).filter(Copy::leftOut).isPresent();
     }
 
     /** Returns empty without a list. It reads the environment, because conditions run before the properties are bound. */
     static Optional<Copy> of(Environment environment) {
-        Binder binder = Binder.get(environment);
+        Binder binder = TestSettings.binder(environment);
         BindResult<List<String>> entries = binder.bind("quoin.members", Bindable.listOf(String.class));
         if (!entries.isBound()) {
             return Optional.empty();

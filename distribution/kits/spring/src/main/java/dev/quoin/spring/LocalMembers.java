@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The application's member beans, usually one. Its methods name no type of quoin-embedded, which their callers may lack. */
@@ -37,11 +36,10 @@ final class LocalMembers {
     }
 
     /** Starts one of the {@link Checks} for each member. */
-    List<CompletableFuture<Optional<String>>> checkReadiness() {
+    List<Checks.Check> checkReadiness() {
         return members.stream()
                 .filter(member -> !hasRetired(member))
-                .map(member -> member.checkReadiness()
-                        .completeOnTimeout(Optional.of(SILENT), Checks.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                .map(member -> new Checks.Check(member.checkReadiness(), Optional.of(SILENT)))
                 .toList();
     }
 

@@ -9,13 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -26,7 +27,7 @@ import org.springframework.core.env.Environment;
 /** The embedded member and its client. Spring destroys a bean before those that it depends on, so the member stops last. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(EmbeddedMember.class)
-@ConditionalOnProperty(name = "quoin.member.enabled", matchIfMissing = true)
+@Conditional(Conditions.MembersAreEnabled.class)
 class MemberConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConfiguration.class);
 
@@ -34,14 +35,17 @@ class MemberConfiguration {
     @Bean
     @Lazy(false)
     @ConditionalOnMissingBean
-    @ConditionalOnProperty("quoin.member.data-directory")
-    @Conditional(Copy.MayBeMember.class)
+    @Conditional(Conditions.RunsMember.class)
+    @Nullable
     EmbeddedMember quoinMember(
             QuoinProperties properties,
             ClientSettings client,
             ObjectProvider<SslBundles> bundles,
             Environment environment)
             throws InterruptedException {
+        if (!Conditions.runsMember(environment)) {
+            return null;
+        }
         Optional<Copy> copy = Copy.of(environment);
         if (copy.isEmpty() && !properties.endpoints().isEmpty()) {
             throw Property.invalid(
@@ -84,16 +88,23 @@ class MemberConfiguration {
 
     @Bean
     @ConditionalOnBean(EmbeddedMember.class)
+    @Nullable
     LocalMembers quoinLocalMembers(List<EmbeddedMember> members, Environment environment) {
-        return new LocalMembers(members, Copy.isLeftOut(environment));
+        return members.isEmpty() || !Conditions.membersAreEnabled(environment)
+                ? null
+                : new LocalMembers(members, Copy.isLeftOut(environment));
     }
 
-    /** The member closes its client. A copy that is left out has a client of the listed members, which outlasts its own. */
+    /** The member or the settings close the client. A copy that is left out has a client of the listed members, which outlasts its own. */
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     @ConditionalOnBean(EmbeddedMember.class)
-    @Conditional(Copy.NotLeftOut.class)
-    Client quoinClient(EmbeddedMember member) {
-        return member.client();
+    Client quoinClient(
+            @Autowired(required = false) @Nullable EmbeddedMember member,
+            ClientSettings settings,
+            Environment environment) {
+        return member == null || !Conditions.membersAreEnabled(environment) || Copy.isLeftOut(environment)
+                ? settings.connect(Copy.of(environment))
+                : member.client();
     }
 }

@@ -114,6 +114,9 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
                 .forEach(flag -> names.add("flags." + flag));
         return new IllegalStateException("the embedded member cannot start: " + reason + ". Check quoin.member."
                 + (names.isEmpty() ? "*" : String.join(", quoin.member.", names))
-                + (copy.isPresent() ? " and quoin.members" : ""));
+                + (copy.isPresent() ? " and quoin.members" : "")
+                + (reason.contains("in use by another process")
+                        ? ". Another application context of this JVM, such as one that a test has cached, may also have the directory"
+                        : ""));
     }
 }

@@ -1,9 +1,7 @@
 package dev.quoin.spring;
 
 import dev.quoin.client.Client;
-import dev.quoin.client.ClientBuilder;
-import java.util.List;
-import java.util.Optional;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -12,6 +10,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** Provides a {@link Client}, for an embedded member or a remote cluster, with probes, a health indicator and a lock registry. */
@@ -41,34 +41,13 @@ public final class QuoinAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    Client quoinClient(QuoinProperties properties, ClientSettings settings, Environment environment) {
-        QuoinProperties.Member member = properties.member();
-        Optional<Copy> copy = Copy.of(environment);
-        if (copy.map(Copy::isListed).orElse(member != null) && (member == null || member.enabled())) {
-            throw Property.invalid(
-                    "member.data-directory",
-                    member == null ? null : member.dataDirectory(),
-                    "an embedded member needs this property and the dependency dev.quoin:quoin-embedded; quoin.member.enabled=false turns it off");
-        }
-        boolean tls = properties.ssl().hasBundle() || (member != null && member.hasCertificate());
-        List<String> endpoints = properties.endpoints().isEmpty()
-                ? copy.map(client -> client.clientUrls(tls)).orElse(List.of("localhost:2379"))
-                : properties.endpoints();
-        // While the members change to TLS, a client lists each of them with both schemes.
-        if (properties.ssl().hasBundle()
-                && endpoints.stream().anyMatch(url -> !endpoints.contains(url.replaceFirst("^http:", "https:")))) {
-            throw Property.invalid(
-                    "endpoints",
-                    endpoints,
-                    "with quoin.ssl.bundle the URLs must begin with https; while the members change to TLS, list each with both http and https");
-        }
-        ClientBuilder builder = Client.builder();
-        Property.apply("endpoints", endpoints, urls -> builder.endpoints(urls));
-        settings.applyTo(builder);
-        try {
-            return builder.build();
-        } catch (IllegalArgumentException e) {
-            throw Property.invalid("endpoints", endpoints, String.valueOf(e.getMessage()));
-        }
+    Client quoinClient(ClientSettings settings, Environment environment) {
+        return settings.connect(Copy.of(environment));
+    }
+
+    @Bean
+    @Lazy(false)
+    UnusedProperties quoinUnusedProperties(ConfigurableEnvironment environment, ListableBeanFactory beans) {
+        return new UnusedProperties(environment, beans);
     }
 }
