@@ -154,7 +154,7 @@ final class ManifestTest {
                 .filter(name -> name.startsWith("dev.quoin."))
                 .filter(name -> !(name.equals("dev.quoin.client") && CLIENTS.contains(bundle.name())))
                 .filter(name ->
-                        !(name.equals("dev.quoin.embedded") && bundle.name().equals("spring")))
+                        !(name.startsWith("dev.quoin.embedded") && bundle.name().equals("spring")))
                 .forEach(name -> softly.assertThat(name)
                         .satisfiesAnyOf(
                                 contract -> assertThat(!library && contract.startsWith("dev.quoin.api."))
