@@ -76,7 +76,7 @@ final class ActiveStore implements ActiveBackend {
 
     /** Whether an engine is configured that is not installed. */
     synchronized boolean configuredEngineMissing() {
-        return !configured.isEmpty() && !offer.has(configured);
+        return !configured.isEmpty() && !offer.has(offer.spelled(configured));
     }
 
     /** Applies changed settings. A changed engine starts a migration at once, while the store serves. */
@@ -317,15 +317,16 @@ final class ActiveStore implements ActiveBackend {
             followAfter(underWay);
             return;
         }
+        String engine = offer.spelled(configured);
         try {
             Marker marker = open == null || home == null ? null : home.marker();
-            if (open == null || marker == null || configured.isEmpty() || configured.equals(marker.configured())) {
+            if (open == null || marker == null || engine.isEmpty() || engine.equals(marker.configured())) {
                 return;
             }
-            if (configured.equals(open.engine())) {
-                open.rename(configured);
+            if (engine.equals(open.engine())) {
+                open.rename(engine);
             } else {
-                Migration move = switchTo(configured, configured, new LoggedProgress());
+                Migration move = switchTo(engine, engine, new LoggedProgress());
                 move.afterwards(() -> LoggedProgress.logFailure(move));
             }
         } catch (BackendException e) {
@@ -375,7 +376,7 @@ final class ActiveStore implements ActiveBackend {
             return offer.has(used);
         }
         return !offer.isEmpty()
-                && (offer.has(configured.isEmpty() ? EngineRegistry.PREFERRED : configured)
+                && (offer.has(configured.isEmpty() ? EngineRegistry.PREFERRED : offer.spelled(configured))
                         || noneAwaited.getAsBoolean());
     }
 

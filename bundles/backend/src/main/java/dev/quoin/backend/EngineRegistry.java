@@ -69,6 +69,17 @@ final class EngineRegistry {
         return factory != null && !retired.contains(factory);
     }
 
+    /** The name of the engine that a user means, in whatever letter case; what the user wrote if there is none. */
+    synchronized String spelled(String written) {
+        String name = written.strip();
+        return factories.containsKey(name)
+                ? name
+                : factories.keySet().stream()
+                        .filter(name::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(name);
+    }
+
     /** The engines that are not retired, ordered by name. */
     synchronized List<GuardedFactory> all() {
         return factories.values().stream()

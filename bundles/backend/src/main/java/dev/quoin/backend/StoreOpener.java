@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens the engine that the marker names, or the chosen one if there is no marker. If the configured engine differs from the
  * setting recorded in the marker, the store migrates to it later, while the member serves. An unchanged setting has no effect,
- * so that it does not undo a switch made by command.
+ * so that it does not undo a switch made by command. Nor has a setting that names no installed engine: the store stays where it is.
  */
 final class StoreOpener {
 
@@ -27,7 +27,7 @@ final class StoreOpener {
     StoreOpener(StoreDirectory directory, EngineRegistry offer, String configured) {
         this.directory = directory;
         this.offer = offer;
-        this.configured = configured;
+        this.configured = offer.spelled(configured);
     }
 
     /** The engine that {@link #open()} opens, or that the store migrates to once the member serves. */
@@ -56,7 +56,7 @@ final class StoreOpener {
     }
 
     private boolean wantsOther(Marker marker) {
-        return !configured.isEmpty() && !configured.equals(marker.configured());
+        return offer.has(configured) && !configured.equals(marker.configured());
     }
 
     /** Whether the directory holds a durable store, or a store whose marker is lost. */

@@ -113,6 +113,21 @@ class SwitchTest extends ThreeEngines {
     }
 
     @Test
+    void aMistypedEngineLeavesTheStoreWhereItIsAndLetterCaseDoesNotCount() throws Exception {
+        assertThat(open(active(new LocalDisk(), "Xodus "), ".")).isEqualTo("xodus");
+        try (StateStore store = active(new LocalDisk(), "ohter").open(root)) {
+            store.checkpointBy(watcher -> {});
+            append(store, 1);
+            assertThat(store.engine()).isEqualTo("xodus");
+        }
+        try (StateStore store = active(new LocalDisk(), "OTHER").open(root)) {
+            store.checkpointBy(watcher -> {});
+            awaitFiles(root, "active", "other-2");
+            assertThat(lastOf(store)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void storeInMemoryIsNeverThereBeforeItIsOpened() throws Exception {
         ActiveStore active = active(new LocalDisk(), "memory");
         assertThat(active.durable(root)).isFalse();
