@@ -83,6 +83,8 @@ final class CheckedConfiguration {
             Object value = key.parse(text);
             if (TrailingComment.isIn(text)) {
                 warnings.add(name + ": " + TrailingComment.ADVICE);
+            } else if (value instanceof String kept && !kept.equals(kept.stripTrailing())) {
+                warnings.add(name + ": the space at the end of the line is part of the value");
             }
             if (counts) {
                 values.put(key.property(), value instanceof List<?> list ? list.toArray(new String[0]) : value);

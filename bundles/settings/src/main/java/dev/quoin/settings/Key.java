@@ -37,7 +37,8 @@ record Key(String property, Kind kind, List<String> choices, boolean millis) {
             Optional<ListSyntax> list = ListSyntax.of(property, kind);
             String value = list.isPresent() ? String.join(",", list.get().split(text)) : Spaces.strip(text);
             return switch (kind) {
-                case STRING, BOOLS -> list.isPresent() ? value : text;
+                // A space may be part of a name or a path, but not of a duration or a mode.
+                case STRING, BOOLS -> list.isPresent() || property.startsWith("auto-compaction-") ? value : text;
                 case BOOL -> value.matches("(?i)true|false") ? Boolean.valueOf(value) : kind.parse(value, choices);
                 case UINT, UINT32, INT, DURATION -> number(value);
                 // This configuration does not know the level, and 3.3 takes any origin.

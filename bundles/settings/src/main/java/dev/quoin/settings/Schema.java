@@ -86,6 +86,9 @@ final class Schema {
 
     /** What to tell of a name that is no key of a PID. */
     String unknown(String pid, String name) {
+        if (name.indexOf(0) >= 0) {
+            return "the file seems to be in UTF-16; save it as UTF-8";
+        }
         for (String other : PIDS) {
             if (keys(other).containsKey(name)) {
                 return "unknown key here; it belongs in " + other;

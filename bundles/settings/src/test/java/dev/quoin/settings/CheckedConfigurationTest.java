@@ -192,6 +192,30 @@ final class CheckedConfigurationTest {
     }
 
     @Test
+    void aByteOrderMarkAndLetterCaseDoNotChangeAKey() {
+        CheckedConfiguration checked = check(
+                "member", Map.of("\u00EF\u00BB\u00BFquota-backend-bytes", "7", "\uFEFFname", "a", "Max-Wals", "3"));
+
+        assertThat(checked.errors()).isEmpty();
+        assertThat(checked.values()).isEqualTo(Map.of("quota-backend-bytes", 7L, "name", "a", "max-wals", 3L));
+        assertThat(check("member", Map.of("\0n\0a\0m\0e", "a")).errors())
+                .singleElement()
+                .asString()
+                .contains("save it as UTF-8");
+    }
+
+    @Test
+    void aTrailingSpaceIsDroppedFromADurationAndNamedInAPath() {
+        CheckedConfiguration checked = check("member", Map.of("auto-compaction-retention", "1h ", "data-dir", "/a "));
+
+        assertThat(checked.errors()).isEmpty();
+        assertThat(checked.values())
+                .containsEntry("auto-compaction-retention", "1h")
+                .containsEntry("data-dir", "/a ");
+        assertThat(checked.warnings()).singleElement().asString().startsWith("data-dir: the space");
+    }
+
+    @Test
     void aFlagWithoutEffectIsOnlyAWarning() {
         CheckedConfiguration checked = check("member", Map.of("memory-mlock", "true"));
 

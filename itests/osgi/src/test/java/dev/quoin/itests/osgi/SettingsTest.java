@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.TestJar;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
@@ -75,6 +77,33 @@ final class SettingsTest {
                     .until(() -> client.tryPut("key", "3").getCode() == Status.Code.RESOURCE_EXHAUSTED);
             await().atMost(Client.PATIENCE).until(() -> !readyz(port).contains("settings"));
             assertThat(framework.failures()).isEmpty();
+        }
+    }
+
+    @Test
+    void aPluginGetsItsKeysAsItDeclaresThem() throws Exception {
+        try (QuoinFramework framework = QuoinFramework.started(data, port, "runtime")) {
+            framework.configure("plugin", Map.of("Port", "7", "\u00EF\u00BB\u00BFmaxsize", "8"));
+            Path jar = TestJar.bundle("plugin")
+                    .headerLines("Import-Package: dev.quoin.api.env\nService-Component: component.xml")
+                    .texts(Map.of("component.xml", """
+                            <scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.3.0' name='plugin'>
+                              <implementation class='java.lang.Object'/>
+                              <service><provide interface='java.lang.Object'/></service>
+                              <property name='port' value='1'/>
+                              <property name='maxSize' value='1'/>
+                            </scr:component>"""))
+                    .write(data.resolve("plugin.jar"));
+            Bundle plugin = framework.context().installBundle(jar.toUri().toString());
+            plugin.start();
+
+            await().atMost(Client.PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(List.of(plugin.getRegisteredServices()))
+                            .flatMap(service ->
+                                    FrameworkUtil.asMap(service.getProperties()).entrySet())
+                            .map(Object::toString)
+                            .contains("port=7", "maxSize=8"));
         }
     }
 
