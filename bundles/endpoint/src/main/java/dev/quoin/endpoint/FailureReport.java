@@ -1,6 +1,8 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.server.Member;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -9,22 +11,22 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Reports to the launcher's fatal-error handler why the ports cannot be opened. Thread-safe. */
+/** Reports to the fatal-error handlers, the launcher's and that of {@code operations}, why the ports cannot be opened. Thread-safe. */
 @Component(service = FailureReport.class)
 public final class FailureReport {
-    private @Nullable Consumer<String> fatal;
+    private final List<Consumer<String>> handlers = new ArrayList<>();
     /** A failure that occurred while no handler was bound; delivered when one is. */
     private @Nullable String unheard;
 
     @Reference(
             target = Member.FATAL_FILTER,
-            cardinality = ReferenceCardinality.OPTIONAL,
+            cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindFatal(Consumer<String> next) {
         String reason;
         synchronized (this) {
-            fatal = next;
+            handlers.add(next);
             reason = unheard;
             unheard = null;
         }
@@ -34,27 +36,23 @@ public final class FailureReport {
     }
 
     synchronized void unbindFatal(Consumer<String> gone) {
-        if (fatal == gone) {
-            fatal = null;
-        }
+        handlers.remove(gone);
     }
 
     /** Whether a handler is bound, so that a failure ends the process. */
     synchronized boolean isFatal() {
-        return fatal != null;
+        return !handlers.isEmpty();
     }
 
-    /** Calls the handler outside the lock, because it may deactivate this component. */
+    /** Calls the handlers outside the lock, because one may deactivate this component. */
     void tell(String reason) {
-        Consumer<String> listener;
+        List<Consumer<String>> listeners;
         synchronized (this) {
-            listener = fatal;
-            if (listener == null) {
+            listeners = List.copyOf(handlers);
+            if (listeners.isEmpty()) {
                 unheard = reason;
             }
         }
-        if (listener != null) {
-            listener.accept(reason);
-        }
+        listeners.forEach(listener -> listener.accept(reason));
     }
 }

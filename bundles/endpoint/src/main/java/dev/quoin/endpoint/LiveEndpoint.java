@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class LiveEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveEndpoint.class);
     private static final int CLOSE_SECONDS_MAX = 5;
+    private static final int RETRY_SECONDS = 10;
 
     private final PathTable paths;
     private final Metering metering;
@@ -42,7 +43,7 @@ final class LiveEndpoint implements AutoCloseable {
     private final FailureReport failure;
     private final ServiceTable services;
     private final ListenerContext context;
-    private @Nullable ExecutorService worker;
+    private @Nullable ScheduledThreadPoolExecutor worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
     private volatile boolean open;
@@ -104,7 +105,8 @@ final class LiveEndpoint implements AutoCloseable {
         settings = next;
         applyMeters();
         if (worker == null) {
-            worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("endpoint-open", true));
+            worker = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("endpoint-open", true));
+            worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         }
         worker.execute(() -> reopen(next));
     }
@@ -197,10 +199,28 @@ final class LiveEndpoint implements AutoCloseable {
         } catch (EndpointException e) {
             LOG.atError().addKeyValue("error", e.getMessage()).log("failed to open the listeners");
             fail(String.valueOf(e.getMessage()));
+            retryLater(next);
         } catch (RuntimeException | LinkageError e) {
             LOG.error("failed to open the listeners", e);
             fail(e.toString());
         }
+    }
+
+    /** In a container no failure ends the process, and a busy port may become free. */
+    private synchronized void retryLater(EndpointSettings same) {
+        if (worker != null) {
+            var unused = worker.schedule(() -> retry(same), RETRY_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void retry(EndpointSettings same) {
+        if (endpoint == null && isCurrent(same)) {
+            reopen(same);
+        }
+    }
+
+    private synchronized boolean isCurrent(EndpointSettings some) {
+        return some.equals(settings);
     }
 
     private void fail(String reason) {

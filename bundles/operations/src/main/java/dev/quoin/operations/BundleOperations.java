@@ -26,6 +26,7 @@ import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.StartStop;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
             InstalledBundles bundles,
             BundleStates states,
             MissingBundles missing,
+            Prerequisites prerequisites,
             FailedComponents failures,
             Readiness readiness,
             MemberTracker tracker,
@@ -79,12 +81,18 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
                 .filter(problem -> !problem.isEmpty())
                 .collect(Collectors.joining("; "));
         boolean ready = tools.readiness.isReady() && tools.missing.missing().isEmpty();
+        String reason = tools.prerequisites.lacking();
+        if (reason.isEmpty() && ready) {
+            reason = unfiltered.isEmpty() ? tools.prerequisites.closedPorts() : unfiltered;
+        } else if (reason.isEmpty()) {
+            reason = reason();
+        }
         return new MemberState(
                 config.name(),
                 tools.tracker.version(),
-                OperationsWiring.directory(config),
-                ready && unfiltered.isEmpty(),
-                ready ? unfiltered : reason(),
+                OperationsWiring.isConfigured(config) ? OperationsWiring.directory(config) : "",
+                reason.isEmpty(),
+                reason,
                 tools.tracker.figures(),
                 tools.tracker.engine(),
                 tools.missing.missing());
@@ -200,13 +208,34 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
 
     @Override
     public List<String> settingsProblems() {
-        return Stream.concat(tools.tracker.settingsProblems().stream(), dataWarning().stream())
-                .toList();
+        List<String> problems = new ArrayList<>(tools.tracker.settingsProblems());
+        dataWarning().ifPresent(problems::add);
+        String engine = spelled(config.storage$_$backend());
+        List<String> installed = engineNames();
+        if (!engine.isEmpty() && !installed.isEmpty() && !installed.contains(engine)) {
+            problems.add(
+                    "storage-backend: no storage engine " + engine + " is installed; installed engines: " + installed);
+        }
+        return problems;
+    }
+
+    private List<String> engineNames() {
+        return backends().stream().map(InstalledBackend::name).toList();
+    }
+
+    /** The name of the engine that a user means, in whatever letter case. */
+    private String spelled(String written) {
+        String name = written.strip();
+        List<String> installed = engineNames();
+        return installed.contains(name)
+                ? name
+                : installed.stream().filter(name::equalsIgnoreCase).findFirst().orElse(name);
     }
 
     @Override
     public List<String> problems() {
-        return tools.tracker.statusProblems();
+        return Stream.concat(HostProblems.read(tools.context).stream(), tools.tracker.statusProblems().stream())
+                .toList();
     }
 
     Optional<String> dataWarning() {
@@ -215,7 +244,8 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
     }
 
     @Override
-    public Operation switchBackend(String engine) throws OperationException {
+    public Operation switchBackend(String written) throws OperationException {
+        String engine = spelled(written);
         Duration trial = tools.bundles.has("backend." + engine) ? Duration.ZERO : LocalTrial.QUIET;
         return switchBackend(engine, trial, new CallCounter(CallCounter.Kind.ENGINE, ""));
     }

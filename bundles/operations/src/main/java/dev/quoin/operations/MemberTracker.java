@@ -77,6 +77,10 @@ final class MemberTracker {
         return present == null ? List.of() : present.problems();
     }
 
+    boolean hasSettings() {
+        return settings != null;
+    }
+
     List<String> settingsProblems() {
         SettingsCheck present = settings;
         return present == null ? List.of() : present.problems();

@@ -23,7 +23,6 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
@@ -32,12 +31,14 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
-/** Offers {@link Operations} and {@link Absence}, and the admin service: on the socket, and to the shell. */
+/**
+ * Offers {@link Operations} and {@link Absence}, and the admin service: on the socket, and to the shell. It also runs
+ * without the member's configuration, in order to say that this is missing.
+ */
 @Component(
         service = {},
         immediate = true,
-        configurationPid = OperationsConfig.PID + SettingsCheck.EFFECTIVE,
-        configurationPolicy = ConfigurationPolicy.REQUIRE)
+        configurationPid = OperationsConfig.PID + SettingsCheck.EFFECTIVE)
 @Capability(namespace = "osgi.service", uses = Operations.class, attribute = OperationsComponent.OPERATIONS)
 @Capability(namespace = "osgi.service", uses = Absence.class, attribute = OperationsComponent.ABSENCE)
 @Capability(namespace = "osgi.service", uses = AdminGrpc.class, attribute = OperationsComponent.ADMIN)
@@ -59,7 +60,7 @@ public final class OperationsComponent {
 
     /** Registers the services. The constructor is too early: the member is not bound yet, and would appear missing. */
     @Activate
-    void activate(BundleContext context) {
+    void activate(BundleContext context, OperationsConfig config) {
         offered = List.of(
                 context.registerService(Operations.class, wiring.operations(), null),
                 context.registerService(Absence.class, wiring.missing(), null),
@@ -69,7 +70,7 @@ public final class OperationsComponent {
                         BiFunction.class.getName(),
                         wiring.check(),
                         FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.UPDATE_CHECK))));
-        wiring.start();
+        wiring.start(config);
         // Only now does Operations know of a refresh that has restarted this bundle.
         offered = new ArrayList<>(offered);
         offered.add(0, context.registerService(ManagedBundles.class, wiring.jars(), null));

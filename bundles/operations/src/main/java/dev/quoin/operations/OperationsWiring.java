@@ -36,6 +36,7 @@ import dev.quoin.operations.work.StartStop;
 import dev.quoin.operations.work.UpdateCheck;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -80,8 +81,11 @@ final class OperationsWiring implements AutoCloseable {
     private final StartStop startStop;
     private final BundleOperations operations;
     private final BundleJars jars;
-    private AdminSocket socket;
-    private Path socketDirectory;
+    private final Prerequisites prerequisites;
+    /** Null while the member has no configuration, and so no directory. */
+    private @Nullable AdminSocket socket;
+
+    private @Nullable Path socketDirectory;
     private final BundleListener bundleListener = this::changed;
     /** Synchronous, so that a late event cannot undo the record of the next stop. */
     private final SynchronousBundleListener startListener = this::forgetStop;
@@ -126,6 +130,9 @@ final class OperationsWiring implements AutoCloseable {
                 failedComponents,
                 context.getProperty(Constants.FRAMEWORK_UUID));
         missing.reportStuck(trial.deadlines()::stuck);
+        prerequisites =
+                new Prerequisites(bundles, components, new Ports(context), tracker::hasSettings, readiness::failure);
+        prerequisites.configured(isConfigured(config));
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components, missing);
         BundleStates states = new BundleStates(
@@ -151,6 +158,7 @@ final class OperationsWiring implements AutoCloseable {
                         bundles,
                         states,
                         missing,
+                        prerequisites,
                         failedComponents,
                         readiness,
                         tracker,
@@ -174,8 +182,6 @@ final class OperationsWiring implements AutoCloseable {
                 check,
                 trial,
                 deployment);
-        socketDirectory = Path.of(directory(config));
-        socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = reason -> {
             missing.failureIsPrivate(
@@ -200,6 +206,10 @@ final class OperationsWiring implements AutoCloseable {
     private static @Nullable Path path(BundleContext context, String property) {
         String value = context.getProperty(property);
         return value == null ? null : Path.of(value);
+    }
+
+    static boolean isConfigured(OperationsConfig config) {
+        return config.service_pid() != null;
     }
 
     /** The data directory. */
@@ -228,8 +238,7 @@ final class OperationsWiring implements AutoCloseable {
     }
 
     /** Registers the listeners, and opens the admin socket in the background. */
-    void start() {
-        warnOfDataDirectory();
+    void start(OperationsConfig config) {
         context.addBundleListener(bundleListener);
         context.addBundleListener(startListener);
         try {
@@ -249,26 +258,32 @@ final class OperationsWiring implements AutoCloseable {
                 questions.later(this::look);
             }));
         });
-        questions.execute(socket::open);
+        configure(config);
         questions.later(startStop::resume);
-        questions.later(this::look);
     }
 
     /** Moves the admin socket if the data directory has changed. SCR never calls this during {@link #close}. */
     void configure(OperationsConfig config) {
-        Path directory = Path.of(directory(config));
-        if (!directory.equals(socketDirectory)) {
-            socket.close();
+        Path directory = isConfigured(config) ? Path.of(directory(config)) : null;
+        if (!Objects.equals(directory, socketDirectory)) {
+            closeSocket();
             socketDirectory = directory;
-            socket = new AdminSocket(directory, operations, questions);
-            questions.execute(socket::open);
+            if (directory != null) {
+                socket = new AdminSocket(directory, operations, questions);
+                questions.execute(socket::open);
+            }
         }
         operations.configure(config);
-        warnOfDataDirectory();
+        prerequisites.configured(directory != null);
+        operations.dataWarning().ifPresent(LOG::warn);
+        questions.later(this::look);
     }
 
-    private void warnOfDataDirectory() {
-        operations.dataWarning().ifPresent(LOG::warn);
+    private void closeSocket() {
+        if (socket != null) {
+            socket.close();
+            socket = null;
+        }
     }
 
     private boolean frameworkStops() {
@@ -281,6 +296,9 @@ final class OperationsWiring implements AutoCloseable {
             return;
         }
         missing.look();
+        if (!missing.replacing()) {
+            prerequisites.look();
+        }
         pages.show();
     }
 
@@ -320,7 +338,7 @@ final class OperationsWiring implements AutoCloseable {
         failures.unregister();
         lateProviders.unregister();
         thread.close();
-        socket.close();
+        closeSocket();
         pages.hide();
         questions.close();
     }

@@ -15,6 +15,9 @@ import org.osgi.framework.wiring.BundleRevision;
  * without advice; for other bundles the older version would silently keep serving.
  */
 public final class SingleVersions implements ResolverHookFactory {
+    /** In Karaf, this bundle starts beside its predecessor in order to replace the whole release. */
+    private static final String UPGRADER = InstalledBundles.PREFIX + "karaf";
+
     private final BundleContext context;
 
     public SingleVersions(BundleContext context) {
@@ -44,7 +47,7 @@ public final class SingleVersions implements ResolverHookFactory {
     }
 
     private @org.jspecify.annotations.Nullable Bundle earlier(Bundle late) {
-        if (!InstalledBundles.isOurs(late)) {
+        if (!InstalledBundles.isOurs(late) || InstalledBundles.name(late).equals(UPGRADER)) {
             return null;
         }
         return Arrays.stream(context.getBundles())

@@ -10,7 +10,7 @@ import org.osgi.framework.ServiceReference;
 
 /** The endpoint's listeners. They open on a thread of their own, after their component is active. */
 public record Ports(BundleContext context) {
-    boolean open() {
+    public boolean open() {
         boolean open = false;
         for (ServiceReference<BooleanSupplier> reference : references()) {
             BooleanSupplier ports = context.getService(reference);

@@ -168,6 +168,24 @@ final class KarafTest {
     @Test
     @Order(7)
     @Tag("long")
+    void readsAFileFromWindowsAndStartsInSpiteOfAMistypedEngine() throws Exception {
+        Path file = karaf.home().resolve("etc").resolve(MemberSettings.MEMBER + ".cfg");
+        Files.writeString(file, "\uFEFFStorage-Backend = mvstor\r\n" + Files.readString(file));
+        String named = "no storage engine mvstor is installed";
+        await().atMost(Client.PATIENCE)
+                .untilAsserted(() -> assertThat(karaf.shell("quoin:status")).contains(named));
+        karaf = karaf.startedAgain();
+        client.putWhenServed("key/2", "2");
+
+        karaf.configure(MemberSettings.MEMBER, Map.of("storage-backend", "MVStore"));
+        await().atMost(Client.PATIENCE)
+                .untilAsserted(() -> assertThat(karaf.shell("quoin:status")).doesNotContain("bad setting"));
+        karaf.configure(MemberSettings.MEMBER, Map.of());
+    }
+
+    @Test
+    @Order(8)
+    @Tag("long")
     void namesTheEngineThatWasUninstalledWhileInUse() throws Exception {
         karaf.shell("feature:install quoin-api-v3 quoin-storage-xodus quoin-commands; feature:uninstall quoin");
         String[] named = {"storage engine mvstore is not installed", "feature:install quoin-storage-mvstore"};
@@ -185,7 +203,7 @@ final class KarafTest {
 
     /** By the steps of the warning: first to where clean would delete it, then back. */
     @Test
-    @Order(8)
+    @Order(9)
     @Tag("long")
     void warnsOfAStoreInDataUntilItIsMoved() throws Exception {
         move("quoin-data", "data/quoin");
