@@ -79,6 +79,7 @@
     <module>bundles/rsa.discovery</module>
     <module>bundles/proxy</module>
     <module>bundles/operations</module>
+    <module>bundles/karaf</module>
     <module>bundles/deploy</module>
     <module>bundles/shell</module>
     <module>distribution/tools/archiver</module>
@@ -739,6 +740,12 @@ libraries = io.grpc.*;provider=quoin,\
     at.favre.*;com.google.*;com.nimbusds.*;io.netty.*;jakarta.json.*;jetbrains.exodus.*;\
     org.apache.felix.cm.json.*;org.h2.*;org.xbill.*;picocli.*;bundle-version=0
 Import-Package: !org.jspecify.annotations,$<libraries>,*
+# For Require-Capability: what a bundle needs in order to serve, although no component has a mandatory reference to it.
+needs = osgi.service;filter:="(objectClass=$<1>)";effective:=active
+needsBundle = osgi.identity;filter:="(osgi.identity=$<1>)";effective:=active
+needsSettings = $<needs;dev.quoin.api.settings.SettingsCheck>
+needsMember = $<needs;dev.quoin.api.server.Member>
+needsPorts = $<needs;dev.quoin.api.endpoint.PortsOpen>
 -fixupmessages.libraries: "Unused Import-Package instructions"
 # Our packages have also grown in micro versions, so the lower bound of an import includes the micro version.
 floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>

@@ -8,9 +8,9 @@
 
   <feature name="quoin-storage-rocksdb" version="${project.version}" install="manual"
            description="The RocksDB storage engine">
-    <feature>quoin-runtime</feature>
+    <feature version="[${project.version},${project.version}]">quoin-runtime</feature>
     <bundle start-level="20">mvn:dev.quoin/backend.rocksdb/${project.version}</bundle>
   </feature>
 
-  <feature name="storage-rocksdb" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-rocksdb</feature></feature>
+  <feature name="storage-rocksdb" version="${project.version}" install="manual" hidden="true"><feature version="[${project.version},${project.version}]">quoin-storage-rocksdb</feature></feature>
 </features>

@@ -23,7 +23,18 @@
     </xsl:copy>
   </xsl:template>
 
+  <!-- Without a range, Karaf would mix the features of all releases whose repositories it knows. A plain version is only a lower bound. -->
+  <xsl:template match="f:feature/f:feature[starts-with(., 'quoin-')]">
+    <feature version="[{../@version},{../@version}]"><xsl:value-of select="."/></feature>
+  </xsl:template>
+
   <xsl:template match="f:feature[@name = 'quoin-runtime']">
+    <!-- It starts after Karaf's own bundles, whose services it asks. -->
+    <feature name="quoin-upgrade" version="{@version}" install="manual"
+             description="Replaces any other release of Quoin by this one, and keeps the chosen features">
+      <feature dependency="true">scr</feature>
+      <bundle start-level="81">mvn:dev.quoin/karaf/<xsl:value-of select="@version"/></bundle>
+    </feature>
     <feature name="quoin-libraries" version="{@version}" install="manual" hidden="true">
       <feature dependency="true">scr</feature>
       <bundle start-level="9">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/></bundle>
@@ -36,8 +47,13 @@
     </feature>
     <xsl:copy>
       <xsl:apply-templates select="@*"/>
-      <feature version="{@version}">quoin-libraries</feature>
+      <feature version="[{@version},{@version}]">quoin-libraries</feature>
+      <feature version="[{@version},{@version}]">quoin-upgrade</feature>
       <xsl:apply-templates/>
+      <!-- Bundles require these of other features. Karaf's users install features one at a time, and the member says what it lacks. -->
+      <capability>osgi.service;objectClass=dev.quoin.api.backend.BackendFactory;effective:=active</capability>
+      <capability>osgi.service;objectClass=dev.quoin.api.endpoint.PortsOpen;effective:=active</capability>
+      <capability>osgi.service;objectClass=io.grpc.Channel;effective:=active</capability>
     </xsl:copy>
   </xsl:template>
 </xsl:stylesheet>

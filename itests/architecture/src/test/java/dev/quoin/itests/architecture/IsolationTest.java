@@ -59,6 +59,10 @@ final class IsolationTest {
         List<Bundle> installed = new ArrayList<>();
         for (MatchResult url :
                 BUNDLE.matcher(Files.readString(features)).results().toList()) {
+            if (url.group(2).equals("karaf")) {
+                // It imports Karaf's API, and none of Quoin's libraries.
+                continue;
+            }
             Path folder = url.group(2).equals("lib.isolated")
                     ? BuiltBundle.ROOT.resolve("bundles/lib.isolated/target")
                     : HOME.resolve(Path.of("system", url.group(1).replace('.', '/'), url.group(2), url.group(3)));

@@ -3,13 +3,16 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -44,6 +47,39 @@ final class BndRunTest {
     @ValueSource(strings = {"009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
     void theExampleOfAReleaseStillRuns(String commit) throws Exception {
         run(new ReleasedSources(commit, directory).example("bndrun"));
+    }
+
+    @Test
+    void theV3ApiAloneResolvesToAMemberThatServes() throws Exception {
+        Files.writeString(directory.resolve("member.bndrun"), """
+                -standalone: %s
+                -runfw: org.apache.felix.framework
+                -runee: JavaSE-17
+                -runsystempackages: sun.misc, sun.nio.ch
+                -resolve: beforelaunch
+                -resolve.effective: active
+                -runproperties: felix.fileinstall.dir=etc, felix.fileinstall.enableConfigSave=false
+                -runrequires: bnd.identity;id=dev.quoin.v3, bnd.identity;id=org.apache.felix.fileinstall
+                """.formatted(
+                        Features.HOME.resolve("index.xml").toUri()));
+        int port = Ports.free();
+        MemberSettings settings = new MemberSettings("data", "http://127.0.0.1:" + port);
+        Path etc = Files.createDirectory(directory.resolve("etc"));
+        write(etc.resolve(MemberSettings.MEMBER + ".cfg"), settings.member(Map.of()));
+        write(etc.resolve(MemberSettings.ENDPOINT + ".cfg"), settings.endpoint(Map.of()));
+        String bnd = Path.of(System.getProperty("quoin.containers"), "biz.aQute.bnd.jar")
+                .toString();
+        Program.output(java(directory, "-jar", bnd, "package", "--output", "member.jar", "member.bndrun"));
+        try (Program run = Program.start(java(directory, "-jar", "member.jar"), directory.resolve("log"));
+                Client client = new Client(port)) {
+            run.awaitLine("ready to serve client requests");
+            client.put("key", "1");
+            assertThat(client.range("key")).containsEntry("key", "1");
+        }
+    }
+
+    private static void write(Path file, Map<String, String> settings) throws IOException {
+        Files.write(file, settings.entrySet().stream().map(Object::toString).toList());
     }
 
     private void run(Path source) throws Exception {

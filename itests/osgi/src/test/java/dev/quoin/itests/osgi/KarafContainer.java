@@ -93,6 +93,11 @@ final class KarafContainer implements AutoCloseable {
         }
     }
 
+    /** Runs commands that may end with an error. */
+    void attempt(String commands) throws IOException, InterruptedException {
+        runOnce(commands, Files.createTempFile(home, "shell", ".txt"));
+    }
+
     /** What Karaf offers at the end of a line, asked within a session as its console asks at a tab. */
     String completed(String line) throws IOException, InterruptedException {
         return shell("""

@@ -1,0 +1,118 @@
+package dev.quoin.karaf;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.karaf.features.BundleInfo;
+import org.apache.karaf.features.Feature;
+import org.apache.karaf.features.FeaturesService;
+import org.apache.karaf.features.Repository;
+
+/** Quoin's part of the state of Karaf's features service, whose methods declare {@link Exception}. */
+final class InstalledFeatures {
+    private final FeaturesService service;
+    private final List<Repository> repositories;
+
+    InstalledFeatures(FeaturesService service) throws Exception {
+        this.service = service;
+        this.repositories = List.of(service.listRepositories());
+    }
+
+    private Stream<Feature> features(Release release) {
+        return repositories.stream()
+                .filter(repository -> release.owns(repository.getURI()))
+                .flatMap(repository -> Arrays.stream(repository.getFeatures()));
+    }
+
+    /** The releases of which a feature is installed. */
+    List<Release> releases() {
+        return repositories.stream()
+                .flatMap(repository -> Release.of(repository.getURI().toString()).stream())
+                .distinct()
+                .filter(release -> features(release).anyMatch(service::isInstalled))
+                .toList();
+    }
+
+    /** The names of the features that were asked for, as opposed to those that others depend on. */
+    Set<String> chosen(Release release) {
+        return new TreeSet<>(features(release)
+                .filter(service::isRequired)
+                .map(Feature::getName)
+                .toList());
+    }
+
+    /**
+     * Asks Karaf to run these features of one release, and nothing of the others. Karaf forgets the other releases'
+     * repositories at once, and changes the bundles after its current deployment. So its own thread may call this.
+     *
+     * @throws IOException if that cannot work; nothing has been changed then
+     */
+    void replace(List<Release> others, Release release, Set<String> names) throws Exception {
+        refuseIfNeeded(others);
+        Set<URI> kept = new LinkedHashSet<>();
+        for (Repository repository : service.listRequiredRepositories()) {
+            URI uri = repository.getURI();
+            kept.add(others.stream().anyMatch(other -> other.owns(uri)) ? release.counterpart(uri) : uri);
+        }
+        Map<String, Set<String>> requirements = new HashMap<>(service.listRequirements());
+        Set<String> root = new HashSet<>(requirements.getOrDefault(FeaturesService.ROOT_REGION, Set.of()));
+        Stream.concat(others.stream(), Stream.of(release))
+                .flatMap(this::features)
+                .forEach(feature -> root.remove(requirement(feature)));
+        List<Feature> offered = fetch(release, kept);
+        for (String name : names) {
+            root.add(requirement(offered.stream()
+                    .filter(feature -> feature.getName().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException(
+                            "Quoin " + release + " has no feature " + name + "; uninstall that feature first"))));
+        }
+        requirements.put(FeaturesService.ROOT_REGION, root);
+        service.updateReposAndRequirements(kept, requirements, EnumSet.noneOf(FeaturesService.Option.class));
+    }
+
+    private void refuseIfNeeded(List<Release> others) throws Exception {
+        for (Repository repository : repositories) {
+            for (URI named : repository.getRepositories()) {
+                if (Release.of(repository.getURI().toString()).isEmpty()
+                        && others.stream().anyMatch(other -> other.owns(named))) {
+                    throw new IOException("the feature repository " + repository.getURI() + " names " + named
+                            + "; upgrade that repository instead");
+                }
+            }
+        }
+    }
+
+    /** Returns a release's features once their bundles are at hand. Karaf would not tell of a download that fails later. */
+    private List<Feature> fetch(Release release, Set<URI> kept) throws Exception {
+        Set<URI> own = new LinkedHashSet<>(kept);
+        repositories.forEach(repository -> own.add(repository.getURI()));
+        own.removeIf(uri -> !release.owns(uri));
+        List<Feature> offered = new ArrayList<>();
+        for (URI uri : own) {
+            offered.addAll(List.of(service.createRepository(uri).getFeatures()));
+        }
+        for (Feature feature : offered) {
+            for (BundleInfo bundle : feature.getBundles()) {
+                if (!bundle.isDependency() && !bundle.isBlacklisted()) {
+                    URI.create(bundle.getLocation()).toURL().openStream().close();
+                }
+            }
+        }
+        return offered;
+    }
+
+    private static String requirement(Feature feature) {
+        return "feature:" + feature.getName() + "/[" + feature.getVersion() + "," + feature.getVersion() + "]";
+    }
+}

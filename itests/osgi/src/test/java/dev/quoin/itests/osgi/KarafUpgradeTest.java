@@ -1,0 +1,213 @@
+package dev.quoin.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From the last release to this one and back, in each of the orders that Karaf's users take. */
+@Tag("felix")
+@Tag("long")
+@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
+final class KarafUpgradeTest {
+    private static final String COMMIT = "1b2bee74";
+    private static final String OLD = "1.4.0";
+    private static final Path OLD_KAR = Path.of(
+                    System.getProperty("quoin.earlier.kar", "../compat/target/releases/" + COMMIT + "/quoin.kar"))
+            .toAbsolutePath();
+    private static final Path NEW_KAR = Path.of(System.getProperty("quoin.kar")).normalize();
+    private static final String NEW = NEW_KAR.getFileName().toString().replaceAll("^quoin-|-karaf\\.kar$", "");
+    private static final List<String> MORE = List.of("quoin", "quoin-oidc", "quoin-deploy");
+    private static final List<String> FEWER = List.of("quoin-api-v3", "quoin-storage-xodus", "quoin-commands");
+    private static final String TRIM = "feature:install " + String.join(" ", FEWER) + "; feature:uninstall quoin";
+
+    private final int port = Ports.free();
+    private KarafContainer karaf;
+    private int writes;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        assertThat(OLD_KAR).as("run itests/compat/releases/build %s", COMMIT).exists();
+        karaf = KarafContainer.unpacked(directory);
+        karaf.configure(
+                MemberSettings.ENDPOINT,
+                Map.of(
+                        "listen-client-urls",
+                        "http://127.0.0.1:" + port,
+                        "listen-peer-urls",
+                        "http://127.0.0.1:" + Ports.free()));
+    }
+
+    @AfterEach
+    void stop(TestInfo test) throws IOException {
+        if (karaf != null) {
+            karaf.close();
+            Files.writeString(
+                    Path.of("target", test.getTestMethod().orElseThrow().getName() + ".log"), karaf.log());
+        }
+    }
+
+    @Test
+    void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain() throws Exception {
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, List.of("quoin"));
+        karaf.shell("feature:install quoin-oidc quoin-deploy");
+
+        deploy(NEW_KAR, "new");
+        awaitOnly(NEW, MORE);
+        assertThat(karaf.shell("quoin:status")).contains("Quoin " + OLD + " is not in use", "rm ", "old.kar");
+        karaf = karaf.startedAgain();
+        awaitOnly(NEW, MORE);
+
+        Files.delete(file("new"));
+        // That release cannot read which features were chosen.
+        awaitOnly(OLD, List.of("quoin"));
+        assertThat(archives()).containsExactly("old");
+    }
+
+    @Test
+    void aSmallMemberStaysSmallWhicheverArchiveIsRemovedFirst() throws Exception {
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, List.of("quoin"));
+        karaf.shell(TRIM);
+
+        deploy(NEW_KAR, "new");
+        awaitOnly(NEW, FEWER);
+        remove("old");
+        assertThat(karaf.shell("quoin:status")).doesNotContain("not in use");
+
+        karaf.shell("feature:install quoin");
+        remove("new");
+        deploy(NEW_KAR, "next");
+        awaitOnly(NEW, Stream.concat(FEWER.stream(), Stream.of("quoin")).toList());
+        karaf.shell("feature:uninstall quoin");
+        remove("next");
+        deploy(NEW_KAR, "new");
+        awaitOnly(NEW, FEWER);
+
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, FEWER);
+        remove("new");
+        awaitOnly(OLD, FEWER);
+    }
+
+    @Test
+    void theArchiveIsReplacedWhileKarafIsStopped() throws Exception {
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, List.of("quoin"));
+        karaf.shell(TRIM);
+
+        replaceWhileStopped("old", NEW_KAR, "new", NEW);
+        replaceWhileStopped("new", OLD_KAR, "old", OLD);
+        replaceWhileStopped("old", NEW_KAR, "quoin", NEW);
+        replaceWhileStopped("quoin", OLD_KAR, "quoin", OLD);
+    }
+
+    private void replaceWhileStopped(String removed, Path archive, String name, String version) throws Exception {
+        karaf.close();
+        Files.delete(file(removed));
+        deploy(archive, name);
+        karaf = karaf.startedAgain();
+        awaitOnly(version, FEWER);
+        assertThat(archives()).containsExactly(name);
+    }
+
+    @Test
+    void theReleasesComeFromMaven() throws Exception {
+        Path jar = Path.of(System.getProperty("java.home"), "bin", "jar");
+        for (Path archive : List.of(OLD_KAR, NEW_KAR)) {
+            new Shell(karaf.home()).run("'" + jar + "' xf '" + archive + "' repository && cp -r repository/. system");
+        }
+        karaf.shell(repository(OLD) + "; feature:install " + String.join(" ", MORE));
+        awaitOnly(OLD, MORE);
+
+        // The features of 1.4.0 name no versions, so Karaf first starts bundles of both releases, and reports
+        // conflicts.
+        karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
+        awaitOnly(NEW, MORE);
+
+        karaf.attempt(repository(OLD) + "; feature:install --upgrade quoin/" + OLD);
+        awaitOnly(OLD, MORE);
+        karaf.attempt(repository(NEW) + "; feature:install quoin");
+        awaitOnly(NEW, MORE);
+    }
+
+    @Test
+    void theRunningReleaseStaysIfAnApplicationNamesItsRepository() throws Exception {
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, List.of("quoin"));
+        Path application = Files.writeString(karaf.home().resolve("application.xml"), """
+                <features name="application" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
+                  <repository>mvn:dev.quoin/features/%s/xml/features</repository>
+                </features>""".formatted(OLD));
+        karaf.shell("feature:repo-add " + application.toUri());
+
+        deploy(NEW_KAR, "new");
+        Await.until("the refusal", () -> karaf.log().contains("upgrade that repository instead"));
+        awaitOnly(OLD, List.of("quoin"));
+    }
+
+    private static String repository(String version) {
+        return "feature:repo-add mvn:dev.quoin/features/" + version + "/xml/features";
+    }
+
+    private Path file(String name) {
+        return karaf.home().resolve("deploy").resolve(name + ".kar");
+    }
+
+    private void deploy(Path archive, String name) throws IOException {
+        Files.move(Files.copy(archive, karaf.home().resolve("whole")), file(name));
+    }
+
+    private void remove(String name) throws IOException {
+        Files.delete(file(name));
+        Await.until("the removal of " + name, () -> !archives().contains(name));
+    }
+
+    /** What {@code kar:list} shows. */
+    private List<String> archives() throws IOException {
+        try (Stream<Path> directories = Files.list(karaf.home().resolve("data/kar"))) {
+            return directories.map(path -> path.getFileName().toString()).toList();
+        }
+    }
+
+    /** Waits until all of Quoin's bundles are of one release and run, and checks its features and all earlier writes. */
+    private void awaitOnly(String version, List<String> features) {
+        String spelled = version.replace('-', '.');
+        Await.that("the release " + version).untilAsserted(() -> {
+            String listed = karaf.shell("feature:list -r --no-format; bundle:list -s -t 0 --no-format");
+            assertThat(found(listed, "(?m)^(quoin\\S*)\\s+(\\S+)"))
+                    .containsExactlyInAnyOrderElementsOf(
+                            features.stream().map(name -> name + " " + spelled).toList());
+            assertThat(found(listed, "(?m)^ *\\d+\\s+(\\w+)\\s+\\d+\\s+(\\S+)\\s+dev\\.quoin\\."))
+                    .containsOnly("Active " + spelled);
+        });
+        try (Client client = new Client(port)) {
+            client.putWhenServed("key/" + writes++, version);
+            assertThat(client.range("key/")).hasSize(writes);
+        }
+    }
+
+    private static List<String> found(String text, String pattern) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1) + " " + match.group(2))
+                .toList();
+    }
+}
