@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -252,10 +253,12 @@ class JvmOptionsIT {
         Files.createFile(Files.createDirectories(home.resolve("j9/lib/default")).resolve("libj9vm29.so"));
         List<String> server = options("etcd", "j9", Map.of("QUOIN_HEAP", "300m", "QUOIN_DIRECT", "64m"));
         assertThat(server).anyMatch(line -> line.contains("is OpenJ9, which Quoin does not support"));
+        // CI adds these two options to count the processes.
+        Predicate<String> tuning = option -> option.matches("-X(?!log:class\\+load|log:disable).*");
         assertThat(server)
-                .filteredOn(option -> option.startsWith("-X"))
+                .filteredOn(tuning)
                 .containsExactly("-Xmx300m", "-XX:MaxDirectMemorySize=64m", "-XX:+ExitOnOutOfMemoryError");
-        assertThat(options("etcdctl", "j9", Map.of())).noneMatch(option -> option.startsWith("-X"));
+        assertThat(options("etcdctl", "j9", Map.of())).noneMatch(tuning);
         assertThat(options("etcd", "17", Map.of())).noneMatch(line -> line.contains("OpenJ9"));
     }
 
