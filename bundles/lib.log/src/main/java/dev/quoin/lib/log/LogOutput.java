@@ -1,5 +1,6 @@
 package dev.quoin.lib.log;
 
+import dev.quoin.gocompat.os.BlockingOutput;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -121,7 +122,7 @@ final class LogOutput implements AutoCloseable {
         }
         WritableByteChannel channel =
                 stream instanceof FileOutputStream file ? file.getChannel() : Channels.newChannel(stream);
-        LineWriter writer = new LineWriter(new BlockingOutput(channel), gap);
+        LineWriter writer = new LineWriter(new BlockingOutput(channel)::write, gap);
         return new Sink(stream, owned, journal, writer, new LineQueue(writer));
     }
 

@@ -3,6 +3,7 @@ package dev.quoin.lib.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.gocompat.os.BlockingOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ class LineQueueTest {
         try (Pipe.SinkChannel sink = pipe.sink();
                 Pipe.SourceChannel source = pipe.source()) {
             sink.configureBlocking(false);
-            LineQueue queue = queue(new BlockingOutput(new Watched(sink, foundFull)));
+            LineQueue queue = queue(new BlockingOutput(new Watched(sink, foundFull))::write);
             StringBuilder all = new StringBuilder();
             for (int i = 0; i < 40; i++) {
                 String line = (i + " ").repeat(500 * i) + "\n";

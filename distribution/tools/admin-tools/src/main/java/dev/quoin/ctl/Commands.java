@@ -1,8 +1,12 @@
 package dev.quoin.ctl;
 
+import dev.quoin.gocompat.os.BlockingOutput;
 import dev.quoin.gocompat.os.FailureText;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import java.io.FileDescriptor;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.logging.LogManager;
@@ -60,6 +64,16 @@ public final class Commands {
     public static void silenceLibraries() {
         LogManager.getLogManager().reset();
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+    }
+
+    /** Makes {@link System#out} wait for its reader. The JDK's stream drops what a full non-blocking pipe refuses. */
+    public static void blockOnOutput() {
+        // Java 17 has only the second property, and only on a terminal.
+        String encoding = System.getProperty("stdout.encoding", System.getProperty("sun.stdout.encoding"));
+        Charset charset = encoding != null && Charset.isSupported(encoding)
+                ? Charset.forName(encoding)
+                : Charset.defaultCharset();
+        System.setOut(new PrintStream(BlockingOutput.of(FileDescriptor.out), true, charset));
     }
 
     /** A key with its control characters escaped. */

@@ -13,6 +13,7 @@ import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.gocompat.json.GoJson;
+import dev.quoin.gocompat.os.BlockingOutput;
 import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.kubernetes.Decoder;
 import dev.quoin.kubernetes.DecodingException;
@@ -20,7 +21,6 @@ import dev.quoin.kubernetes.StoredObject;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ public final class Etcdhelper implements Callable<Integer> {
         System.getProperties().putIfAbsent(Certificates.ACCEPT_PROPERTY, "true");
         Commands.silenceLibraries();
         PrintStream out =
-                new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), false, UTF_8);
+                new PrintStream(new BufferedOutputStream(BlockingOutput.of(FileDescriptor.out)), false, UTF_8);
         System.exit(run(out, System.err, arguments));
     }
 

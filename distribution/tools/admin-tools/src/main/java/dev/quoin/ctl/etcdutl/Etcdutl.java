@@ -58,6 +58,7 @@ public final class Etcdutl implements Runnable {
     }
 
     public static void main(String[] arguments) {
+        Commands.blockOnOutput();
         System.getProperties().putIfAbsent(Certificates.ACCEPT_PROPERTY, "true");
         System.exit(execute(commandLine(System.getenv()), arguments));
     }

@@ -61,6 +61,7 @@ public final class Quoin extends QuoinCommand {
     private String dataDirectory = "";
 
     public static void main(String[] arguments) {
+        Commands.blockOnOutput();
         Commands.silenceLibraries();
         System.exit(commandLine().execute(arguments));
     }

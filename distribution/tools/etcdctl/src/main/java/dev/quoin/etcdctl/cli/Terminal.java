@@ -2,12 +2,14 @@ package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.release.Releases;
+import dev.quoin.gocompat.os.BlockingInput;
+import dev.quoin.gocompat.os.BlockingOutput;
 import dev.quoin.gocompat.os.SystemErrors;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,9 +45,9 @@ public final class Terminal {
 
     public static Terminal ofProcess() {
         Terminal terminal = new Terminal(
-                System.in,
-                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
-                new FileOutputStream(FileDescriptor.err),
+                new BufferedInputStream(BlockingInput.of(FileDescriptor.in)),
+                new BufferedOutputStream(BlockingOutput.of(FileDescriptor.out), 1 << 16),
+                BlockingOutput.of(FileDescriptor.err),
                 System.getenv());
         terminal.process = true;
         return terminal;
