@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.karaf.features.BundleInfo;
+import org.apache.karaf.features.Dependency;
 import org.apache.karaf.features.Feature;
 import org.apache.karaf.features.FeaturesService;
 import org.apache.karaf.features.Repository;
@@ -69,13 +70,15 @@ final class InstalledFeatures {
         Stream.concat(others.stream(), Stream.of(release))
                 .flatMap(this::features)
                 .forEach(feature -> root.remove(requirement(feature)));
-        List<Feature> offered = fetch(release, kept);
+        List<Feature> offered = offered(release, kept);
+        Set<String> fetched = new HashSet<>();
         for (String name : names) {
             root.add(requirement(offered.stream()
                     .filter(feature -> feature.getName().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new IOException(
                             "Quoin " + release + " has no feature " + name + "; uninstall that feature first"))));
+            fetch(name, offered, fetched);
         }
         requirements.put(FeaturesService.ROOT_REGION, root);
         service.updateReposAndRequirements(kept, requirements, EnumSet.noneOf(FeaturesService.Option.class));
@@ -93,8 +96,7 @@ final class InstalledFeatures {
         }
     }
 
-    /** Returns a release's features once their bundles are at hand. Karaf would not tell of a download that fails later. */
-    private List<Feature> fetch(Release release, Set<URI> kept) throws Exception {
+    private List<Feature> offered(Release release, Set<URI> kept) throws Exception {
         Set<URI> own = new LinkedHashSet<>(kept);
         repositories.forEach(repository -> own.add(repository.getURI()));
         own.removeIf(uri -> !release.owns(uri));
@@ -102,14 +104,27 @@ final class InstalledFeatures {
         for (URI uri : own) {
             offered.addAll(List.of(service.createRepository(uri).getFeatures()));
         }
+        return offered;
+    }
+
+    /**
+     * Downloads the bundles of a feature and of those that it needs, because Karaf would not tell of a download that fails later.
+     * An offline Karaf may lack the bundles of all other features.
+     */
+    private static void fetch(String name, List<Feature> offered, Set<String> fetched) throws IOException {
         for (Feature feature : offered) {
+            if (!feature.getName().equals(name) || !fetched.add(name)) {
+                continue;
+            }
+            for (Dependency needed : feature.getDependencies()) {
+                fetch(needed.getName(), offered, fetched);
+            }
             for (BundleInfo bundle : feature.getBundles()) {
                 if (!bundle.isDependency() && !bundle.isBlacklisted()) {
                     URI.create(bundle.getLocation()).toURL().openStream().close();
                 }
             }
         }
-        return offered;
     }
 
     private static String requirement(Feature feature) {

@@ -133,6 +133,8 @@ final class KarafUpgradeTest {
         for (Path archive : List.of(OLD_KAR, NEW_KAR)) {
             new Shell(karaf.home()).run("'" + jar + "' xf '" + archive + "' repository && cp -r repository/. system");
         }
+        // An offline Karaf often has only the bundles of the features that it runs.
+        new Shell(karaf.home()).run("rm -r system/dev/quoin/rsa.discovery");
         karaf.shell(repository(OLD) + "; feature:install " + String.join(" ", MORE));
         awaitOnly(OLD, MORE);
 
