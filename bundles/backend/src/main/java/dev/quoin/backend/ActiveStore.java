@@ -351,6 +351,14 @@ final class ActiveStore implements ActiveBackend {
         followConfiguration();
     }
 
+    /** Migrates to an engine that was configured before it was installed. A store that does not serve yet does so when it begins to. */
+    synchronized void arrived(String engine) {
+        BufferedStore open = store;
+        if (open != null && open.hasServed() && engine.equals(offer.spelled(configured))) {
+            followConfiguration();
+        }
+    }
+
     /** Cancels a migration to an engine whose bundle is stopping. */
     void leaves(BackendFactory factory) {
         BufferedStore open = current();

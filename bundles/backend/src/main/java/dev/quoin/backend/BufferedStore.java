@@ -363,6 +363,10 @@ final class BufferedStore implements StateStore {
         whenServing = task;
     }
 
+    boolean hasServed() {
+        return served;
+    }
+
     /** Tells {@code update} which engine has served this store, if a member has used it. */
     void tell(EngineUpdate update) {
         if (served) {

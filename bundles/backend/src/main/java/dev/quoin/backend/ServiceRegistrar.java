@@ -61,6 +61,7 @@ final class ServiceRegistrar {
             end();
         }
         update();
+        active.arrived(factory.name());
     }
 
     private synchronized void end() {

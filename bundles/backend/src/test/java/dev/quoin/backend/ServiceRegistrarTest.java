@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.backend.buffer.Batching;
@@ -92,6 +93,18 @@ class ServiceRegistrarTest extends ThreeEngines {
 
         registrar.add(other);
         assertThat(registered).isEqualTo(1);
+    }
+
+    @Test
+    void theStoreMovesToAConfiguredEngineThatIsInstalledAfterTheStart() throws Exception {
+        active.configure(Batching.of(0, 0), "Xodus");
+        registrar.add(other);
+        try (StateStore store = active.open(root)) {
+            store.checkpointBy(watcher -> {});
+            assertThat(store.engine()).isEqualTo("other");
+            registrar.add(xodus);
+            Transactions.awaitFiles(root, "active", "xodus-2");
+        }
     }
 
     @Test
