@@ -1,6 +1,7 @@
 package dev.quoin.operations;
 
 import dev.quoin.api.operations.Absence;
+import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.Secrets;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,9 +65,16 @@ final class Prerequisites {
                 && endpoint.get().getState() == Bundle.ACTIVE) {
             return "no port is open, because " + missing(ENDPOINT);
         }
-        return bundles.has("v3") || bundles.has("v2")
+        return bundles.has("v3") || bundles.has("v2") || all.stream().anyMatch(Prerequisites::mayBeAnApi)
                 ? ""
                 : "no API is installed (install the feature api-v3; in Karaf: feature:install quoin-api-v3)";
+    }
+
+    /** A plugin that uses the member may serve a protocol of its own. */
+    private static boolean mayBeAnApi(Bundle bundle) {
+        return !InstalledBundles.isOurs(bundle)
+                && String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
+                        .contains(Member.class.getPackageName());
     }
 
     private static String missing(String pid) {

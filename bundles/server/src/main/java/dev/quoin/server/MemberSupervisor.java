@@ -196,6 +196,8 @@ final class MemberSupervisor {
         run.step("waiting for the ports to open");
         if (!conditions.await(ServiceRoles.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
             stop(opened, NextMember.NONE, () -> {});
+        } else {
+            submit(conditions::reportUnstartedEndpoint, UnstartedEndpoint.PATIENCE_MILLIS);
         }
     }
 

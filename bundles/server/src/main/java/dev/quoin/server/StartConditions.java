@@ -27,18 +27,20 @@ final class StartConditions {
 
     private final Predicate<String> met;
     private final ProviderGuard providers;
+    private final Runnable endpointReport;
 
     StartConditions(Predicate<String> met) {
-        this(met, new ProviderGuard());
+        this(met, new ProviderGuard(), () -> {});
     }
 
-    private StartConditions(Predicate<String> met, ProviderGuard providers) {
+    private StartConditions(Predicate<String> met, ProviderGuard providers, Runnable endpointReport) {
         this.met = met;
+        this.endpointReport = endpointReport;
         this.providers = providers;
     }
 
     static StartConditions of(BundleContext context, ProviderGuard providers) {
-        return new StartConditions(role -> isMet(context, role), providers);
+        return new StartConditions(role -> isMet(context, role), providers, () -> UnstartedEndpoint.report(context));
     }
 
     ProviderGuard providers() {
@@ -66,6 +68,11 @@ final class StartConditions {
             LockSupport.parkNanos(settled ? PROVIDER_POLL_NANOS : POLL_NANOS);
         }
         return false;
+    }
+
+    /** Logs it if the ports were not waited for because their bundle has not started. */
+    void reportUnstartedEndpoint() {
+        endpointReport.run();
     }
 
     boolean isMet(String role) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.TestJar;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class IncompleteMemberTest {
     private final int port = Ports.free();
 
     @Test
-    void namesWhatIsMissingAndServesOnceItIsThere() throws Exception {
+    void namesWhatIsMissingAndServesOnceItIsThere(@TempDir Path plugins) throws Exception {
         try (QuoinFramework framework = QuoinFramework.installed(data, port, "api-v3", "storage-memory")) {
             for (Bundle bundle : framework.bundles()) {
                 if (!bundle.equals(framework.bundle("settings"))) {
@@ -49,9 +50,28 @@ final class IncompleteMemberTest {
 
             framework.bundle("v3").uninstall();
             awaitNamed(framework, "no API is installed");
+            Path api = TestJar.bundle("example.api")
+                    .headerLines("Import-Package: dev.quoin.api.server")
+                    .write(plugins.resolve("api.jar"));
+            framework.context().installBundle(api.toUri().toString()).start();
+            awaitState(framework, SERVING);
             framework.bundle("endpoint").uninstall();
             awaitNamed(framework, "dev.quoin.endpoint is not installed");
             assertThat(Path.of("default.etcd")).doesNotExist();
+        }
+    }
+
+    /** Apache Sling's feature launcher does this, because it stops at start level 30. */
+    @Test
+    @Tag("long")
+    void namesAnEndpointThatTheLauncherHasNotStarted() throws Exception {
+        try (QuoinFramework framework = QuoinFramework.installed(data, port, "api-v3", "storage-memory")) {
+            for (Bundle bundle : framework.bundles()) {
+                if (!bundle.getSymbolicName().matches("dev\\.quoin\\.(endpoint|operations)")) {
+                    bundle.start(Bundle.START_TRANSIENT);
+                }
+            }
+            Await.until("the log line", () -> Files.readString(LOG).contains("dev.quoin.endpoint is not started"));
         }
     }
 
