@@ -48,6 +48,9 @@ final class TestSettings extends PropertySource<Object> {
     private static final Pattern TLS = Pattern.compile(
             "(member(peer)?)?sslbundle|memberflags(peer)?((client)?(cert|key|crl).*|(trusted)?cafile|autotls)");
 
+    /** A reserved port, on which nothing listens. */
+    private static final String NO_CLUSTER = "http://127.0.0.1:1";
+
     private static final Pattern ON_CLASS_PATH = Pattern.compile("class path resource \\[(.*)]");
 
     private final ConfigurableEnvironment environment;
@@ -97,7 +100,23 @@ final class TestSettings extends PropertySource<Object> {
                 && (Binder.get(environment)
                                 .bind("quoin.member.enabled", Boolean.class)
                                 .orElse(true)
-                        || sources.stream().anyMatch(source -> sets(source, "endpoints") && isOfTheTest(source)));
+                        || sources.stream().anyMatch(source -> sets(source, "endpoints") && isOfTheTest(source))
+                        || hasNoCluster());
+    }
+
+    /** Whether the test only turns the member off, which would make it a client of the members that the application lists. */
+    private boolean hasNoCluster() {
+        List<PropertySource<?>> all = environment.getPropertySources().stream().toList();
+        return all.stream().noneMatch(source -> sets(source, "endpoints"))
+                && all.stream()
+                        .filter(source -> sets(source, "members"))
+                        .findFirst()
+                        .filter(source -> !isOfTheTest(source))
+                        .isPresent()
+                && all.stream().anyMatch(source -> sets(source, "memberenabled") && isOfTheTest(source))
+                && !Binder.get(environment)
+                        .bind("quoin.member.enabled", Boolean.class)
+                        .orElse(true);
     }
 
     private static boolean sets(PropertySource<?> source, String names) {
@@ -114,7 +133,7 @@ final class TestSettings extends PropertySource<Object> {
                 .filter(source -> !sets(source, "members|memberdatadirectory"))
                 .isPresent();
         boolean addressed = listed || own.stream().anyMatch(source -> sets(source, "memberclienturls"));
-        boolean secured = client ? hasHttpsEndpoint() : addressed;
+        boolean secured = client ? hasHttpsEndpoint() : addressed && !hasNoCluster();
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         if (client) {
             sources.add(new MapConfigurationPropertySource(Map.of("quoin.member.enabled", "false")));
@@ -125,7 +144,9 @@ final class TestSettings extends PropertySource<Object> {
                 sources.add(own.contains(source) ? adapted : adapted.filter(name -> !isHidden(name, secured)));
             }
         }
-        if (!client) {
+        if (hasNoCluster()) {
+            sources.add(new MapConfigurationPropertySource(Map.of("quoin.endpoints", NO_CLUSTER)));
+        } else if (!client) {
             Map<String, String> defaults = new HashMap<>(place());
             defaults.keySet().removeIf(name -> listed && name.endsWith("-urls"));
             sources.add(new MapConfigurationPropertySource(defaults));

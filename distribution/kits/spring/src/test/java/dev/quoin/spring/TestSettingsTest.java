@@ -106,6 +106,20 @@ final class TestSettingsTest {
     }
 
     @Test
+    void aTestThatOnlyTurnsTheMemberOffIsNoClientOfTheApplicationsMembers() {
+        application.remove("quoin.endpoints");
+        QuoinProperties properties = inTest(Map.of("quoin.member.enabled", false));
+        assertThat(properties.members()).isEmpty();
+        assertThat(properties.endpoints()).containsExactly("http://127.0.0.1:1");
+        assertThat(properties.ssl().hasBundle()).isFalse();
+    }
+
+    @Test
+    void aTestThatTurnsTheMemberOffKeepsEndpointsThatAreSetOutsideIt() {
+        assertThat(inTest(Map.of("quoin.member.enabled", false)).endpoints()).containsExactly("https://a.example:2379");
+    }
+
+    @Test
     void aTestsHttpsEndpointsKeepTheApplicationsBundle() {
         assertThat(inTest(Map.of("quoin.endpoints", "https://127.0.0.1:1"))
                         .ssl()
