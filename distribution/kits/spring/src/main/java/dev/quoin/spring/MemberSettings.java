@@ -115,8 +115,8 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
         return new IllegalStateException("the embedded member cannot start: " + reason + ". Check quoin.member."
                 + (names.isEmpty() ? "*" : String.join(", quoin.member.", names))
                 + (copy.isPresent() ? " and quoin.members" : "")
-                + (reason.contains("in use by another process")
-                        ? ". Another application context of this JVM, such as one that a test has cached, may also have the directory"
+                + (reason.contains("in use by another process") || reason.contains("address already in use")
+                        ? ". Another application context of this JVM, such as one that a test has cached, may have the directory and the ports"
                         : ""));
     }
 }
