@@ -64,8 +64,11 @@ final class StepRunner {
         } else if (step instanceof Step.MoveLeader move) {
             etcd.moveLeader(via(), move.to().id());
         } else if (step instanceof Step.RemoveMember remove) {
-            if (state.mayStopFirst(remove)) {
-                objects.stop(pod(remove.member().name()));
+            String name = remove.member().name();
+            // If etcd has refused the removal before, it may do so for good.
+            if (state.mayStopFirst(remove)
+                    && Labels.annotation(claim(name), Labels.REMOVED).isEmpty()) {
+                objects.stop(pod(name));
             }
             remove(remove.member(), remove.cause());
         } else if (step instanceof Step.Reject reject) {

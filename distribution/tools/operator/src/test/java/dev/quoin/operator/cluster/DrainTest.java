@@ -66,6 +66,20 @@ final class DrainTest extends ClusterFixture {
     }
 
     @Test
+    void aMemberWhoseRemovalIsRefusedIsShutDownOnlyOnce() {
+        List<String> members = running(SPEC + CLAIMS + ", size: 3");
+        List<Boolean> ran = new ArrayList<>();
+        cluster.etcd.atRemoval = name -> ran.add(cluster.names(Pod.class).contains(name));
+        cluster.etcd.refusesRemoval = true;
+        cluster.apply(SPEC + CLAIMS + ", size: 2");
+        for (int i = 0; i < 3; i++) {
+            cluster.settle();
+        }
+        assertThat(ran).containsExactly(false, true, true);
+        assertThat(cluster.names(Pod.class)).containsExactlyInAnyOrderElementsOf(members);
+    }
+
+    @Test
     void restartedMembersMayBecomeReadyThoughTheOperatorCannotReachThem() {
         List<String> members = running(SPEC + "size: 2, " + CLAIMS);
         cluster.etcd.down.addAll(members);

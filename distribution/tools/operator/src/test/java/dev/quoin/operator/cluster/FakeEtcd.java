@@ -22,6 +22,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     final List<Alarm> alarms = new ArrayList<>();
     Function<String, MemberChecks> checks = name -> MemberChecks.PASSED;
     Consumer<String> atRemoval = name -> {};
+    boolean refusesRemoval;
     boolean v2Keys;
     String version = "3.5.33";
     long clusterId = 0xa;
@@ -109,8 +110,11 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     }
 
     @Override
-    public void remove(String via, long id) {
+    public void remove(String via, long id) throws IOException {
         atRemoval.accept(name(id));
+        if (refusesRemoval) {
+            throw new IOException("etcdserver: permission denied");
+        }
         calls.add("remove " + name(id));
         members.remove(name(id));
     }
