@@ -101,8 +101,10 @@ final class BackupRun {
             if (upload.setAside != null) {
                 holds.hold(upload.setAside);
             }
+            if (spec.periodic()) {
+                holds.holdEarlierHistories(key, taken, upload.time);
+            }
             if (!upload.stored && spec.periodic()) {
-                holds.holdEarlierHistories(key, taken);
                 holds.recordCluster(taken.clusterId(), upload.time.minusSeconds(1));
                 put(key, taken.snapshot());
             } else if (!upload.stored) {
@@ -131,6 +133,7 @@ final class BackupRun {
     /** Stores a single backup. It replaces only a file that it has read. */
     private void replace(BackupSeries series, PendingUploads.Upload upload, Holds holds) throws IOException {
         String key = series.key();
+        holds.requireListing();
         transfer.begin("reading the file that the backup replaces");
         InputStream stored;
         try {
@@ -138,16 +141,19 @@ final class BackupRun {
         } catch (FileNotFoundException e) {
             stored = null;
         } catch (IOException e) {
-            // Without the right to list, S3 answers for a missing file as for one that it cannot give.
             if (!store.isDenial(e) || (holds.listed() && store.list(key).contains(key))) {
                 throw unreadable(key, e);
             }
-            try (InputStream content = uploading(upload.taken.snapshot())) {
-                store.create(key, content);
-                return;
-            } catch (ConflictException exists) {
-                throw unreadable(key, e);
+            // Without the right to list, S3 answers for a missing file as for one that it cannot give.
+            if (!holds.listed()) {
+                try (InputStream content = uploading(upload.taken.snapshot())) {
+                    store.create(key, content);
+                    return;
+                } catch (ConflictException exists) {
+                    throw unreadable(key, e);
+                }
             }
+            stored = null;
         }
         if (stored != null) {
             try (InputStream content = transfer.counted(stored)) {
@@ -176,6 +182,7 @@ final class BackupRun {
             Snapshot replaced = Snapshot.verify(file, transfer);
             if (replaced.revision() > upload.taken.snapshot().revision() || holds.isAnother(upload.taken.clusterId())) {
                 String copy = series.name(replaced.revision(), upload.time);
+                holds.recordCopy(copy);
                 put(copy, replaced);
                 if (!Snapshot.sha256(transfer.counted(store.get(copy))).equals(replaced.sha256())) {
                     throw new IOException(spec.location().path(copy) + " differs from the file that it is a copy of");

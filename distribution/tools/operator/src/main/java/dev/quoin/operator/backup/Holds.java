@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.BackupSeries.File;
-import dev.quoin.operator.storage.Transfer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Holds {
     private static final String HELD = ".held";
     private static final String ACCEPTED = ".accepted";
-    private static final String CLUSTER = ".cluster-";
+    private static final String COPY = ".copy";
     private static final byte[] RECORD =
             "A record of etcd-operator. See \"Held backups\" in kubernetes-backup.md.\n".getBytes(UTF_8);
 
@@ -51,12 +51,20 @@ final class Holds {
     }
 
     /** The cluster with this ID gave the backups after the time. */
-    private record Cluster(String id, File after) {}
+    private record Cluster(String id, File after) {
+        boolean follows(File file) {
+            return File.BY_TIME.compare(file, after) <= 0;
+        }
+    }
 
     private final ArchiveStore store;
     private final BackupSpec spec;
     private final BackupSeries series;
     private final BackupStatus status;
+
+    /** A single and a periodic backup may have the same path, and each has to notice a change of the cluster. */
+    private final String clusterSuffix;
+
     private final Set<String> names = new HashSet<>();
     private @Nullable IOException listingFailure;
 
@@ -65,6 +73,7 @@ final class Holds {
         this.spec = spec;
         this.series = new BackupSeries(spec.location().key());
         this.status = status;
+        this.clusterSuffix = spec.periodic() ? ".cluster-" : ".single.cluster-";
     }
 
     /** Lists the store, for which the status stands in if that fails. Records the holds that 1.4.0 kept in the status. */
@@ -86,13 +95,8 @@ final class Holds {
     }
 
     /** Holds the last backups of the histories that a new periodic backup does not continue. Call it before the upload. */
-    void holdEarlierHistories(String key, SnapshotSource.Taken taken) throws IOException {
+    void holdEarlierHistories(String key, SnapshotSource.Taken taken, Instant time) throws IOException {
         List<File> last = inSeries(Stream.ofNullable(status.path()));
-        if (listingFailure != null && spec.maxBackups() > 0 && (last.isEmpty() || status.clusterID() == null)) {
-            // After this backup, nothing would tell which file was the last of another cluster.
-            throw new IOException(
-                    "maxBackups needs a list of the earlier backups: " + Transfer.describe(listingFailure));
-        }
         long revision = taken.snapshot().revision();
         List<File> files = others(key);
         boolean otherCluster = isAnother(taken.clusterId());
@@ -105,6 +109,30 @@ final class Holds {
         Optional<File> highest = files.stream().max(File.BY_REVISION).filter(file -> file.revision() > revision);
         if (highest.isPresent()) {
             hold(highest.get().name());
+        }
+        if (spec.maxBackups() > 0) {
+            holdBeforeRecordedChanges(time);
+        }
+    }
+
+    /** A change of the cluster that was recorded without a listing has no hold yet. */
+    private void holdBeforeRecordedChanges(Instant now) throws IOException {
+        // The hold of a file that a person has deleted does not pass to the file before it.
+        List<File> files = periodic(names.stream()
+                .map(name -> name.endsWith(HELD) ? name.substring(0, name.length() - HELD.length()) : name));
+        List<Cluster> clusters = clusters();
+        for (Cluster cluster : clusters.subList(0, Math.max(0, clusters.size() - 1))) {
+            Optional<File> last = files.stream().filter(cluster::follows).findFirst();
+            if (last.isPresent() && !cluster.after().isAfter(now)) {
+                write(last.get().name() + HELD);
+            }
+        }
+    }
+
+    /** Throws if the listing has failed for another reason than a lack of the right to list. */
+    void requireListing() throws IOException {
+        if (listingFailure != null && !store.isDenial(listingFailure)) {
+            throw listingFailure;
         }
     }
 
@@ -119,12 +147,22 @@ final class Holds {
         write(name + HELD);
     }
 
+    /** Records that a file is not one of a periodic backup, whatever its name says. */
+    void recordCopy(String name) throws IOException {
+        write(name + COPY);
+    }
+
     /** Records the cluster that gives the backups after a time, unless it is known. Call it after the holds. */
     void recordCluster(String clusterId, Instant after) throws IOException {
-        if (isAnother(clusterId) || (listingFailure == null && clusters().isEmpty())) {
+        Optional<File> previous = clusters().stream().findFirst().map(Cluster::after);
+        boolean statusKnows = status.clusterID() != null
+                && !inSeries(Stream.ofNullable(status.path())).isEmpty();
+        if (isAnother(clusterId) || (listed() ? previous.isEmpty() : spec.periodic() && !statusKnows)) {
+            // The number keeps the records in order after a correction of the clock.
+            long number = previous.map(it -> it.revision() + (it.isAfter(after.minusSeconds(1)) ? 1 : 0))
+                    .orElse(0L);
             try {
-                // Revision 0 keeps the name within the limits of a path.
-                write(series.name(0, after) + CLUSTER + clusterId);
+                write(series.name(number, after) + clusterSuffix + clusterId);
             } catch (IOException e) {
                 // The credentials of a single backup may allow no name but its own.
                 if (!store.isDenial(e)) {
@@ -141,16 +179,18 @@ final class Holds {
      */
     Summary summarize(@Nullable String clusterId, long revision, Instant restoredAt) throws IOException {
         List<Cluster> clusters = clusters();
-        boolean accepted = Long.toHexString(spec.acceptedCluster()).equals(clusterId);
+        // The time of a single backup's copy is not that of its data, so the record of its cluster has to tell.
+        boolean accepted = Long.toHexString(spec.acceptedCluster()).equals(clusterId)
+                || (!spec.periodic()
+                        && clusters.size() > 1
+                        && !clusters.get(1).after().isAfter(restoredAt));
         List<File> held = series.newestFirst(names).stream()
                 .filter(file -> names.contains(file.name() + HELD))
                 .toList();
         for (File file : held) {
             // acceptCluster speaks of a change of the ID, and not of data that the accepted cluster loses later.
             boolean ofEarlierCluster = (clusters.size() > 1 || file.revision() <= revision)
-                    && clusters.stream()
-                            .limit(1)
-                            .allMatch(it -> it.id().equals(clusterId) && File.BY_TIME.compare(file, it.after()) <= 0);
+                    && clusters.stream().limit(1).allMatch(it -> it.id().equals(clusterId) && it.follows(file));
             if (!file.isAfter(restoredAt) || (accepted && ofEarlierCluster)) {
                 write(file.name() + ACCEPTED);
             }
@@ -183,19 +223,29 @@ final class Holds {
     }
 
     private List<File> others(String key) {
-        return series.newestFirst(names).stream()
-                .filter(file -> !file.name().equals(key))
-                .toList();
+        return periodic(names.stream().filter(name -> !name.equals(key)));
     }
 
-    /** Newest first. */
+    /** Newest first, without the copies that a single backup has made. */
+    private List<File> periodic(Stream<String> candidates) {
+        return series.newestFirst(
+                candidates.filter(name -> !names.contains(name + COPY)).toList());
+    }
+
+    /** Newest first, without the records that only repeat the one before. */
     private List<Cluster> clusters() {
-        return names.stream()
-                .filter(name -> name.contains(CLUSTER))
-                .flatMap(name -> series.parse(name.substring(0, name.lastIndexOf(CLUSTER))).stream()
-                        .map(it -> new Cluster(name.substring(it.name().length() + CLUSTER.length()), it)))
-                .sorted(Comparator.comparing(Cluster::after, File.BY_TIME.reversed()))
-                .toList();
+        List<Cluster> changes = new ArrayList<>();
+        names.stream()
+                .filter(name -> name.contains(clusterSuffix))
+                .flatMap(name -> series.parse(name.substring(0, name.lastIndexOf(clusterSuffix))).stream()
+                        .map(it -> new Cluster(name.substring(it.name().length() + clusterSuffix.length()), it)))
+                .sorted(Comparator.comparing(Cluster::after, File.BY_REVISION))
+                .forEachOrdered(cluster -> {
+                    if (changes.isEmpty() || !changes.get(0).id().equals(cluster.id())) {
+                        changes.add(0, cluster);
+                    }
+                });
+        return changes;
     }
 
     private List<File> inSeries(Stream<String> paths) {

@@ -271,22 +271,137 @@ final class BackupReconcilerTest {
         assertHeld("backups/" + lost);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void noBackupOfAnotherClusterIsStoredBeforeTheHoldIsRecorded(boolean listingFails) {
+    @Test
+    void noBackupOfAnotherClusterIsStoredBeforeTheHoldIsRecorded() {
         create("b", HOURLY);
         backUpHourly(etcd, 1);
         String last = status("b").path("path").asText();
         pretendAnotherCluster();
         API.remove("etcdbackups/b");
         create("b", HOURLY);
-        S3.refused = listingFails ? BackupReconcilerTest::isListing : request -> request.path.endsWith(".held");
+        S3.refused = request -> request.path.endsWith(".held");
         backUpHourly(etcd, 1);
         assertThat(status("b").path("phase").asText()).isEqualTo("Failed");
 
         S3.refused = request -> false;
         backUpHourly(etcd, 3);
         assertHeld(last);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackupThatKnowsNothingOfEarlierOnesGoesOnAndHoldsOnceItCanList(boolean otherCluster) {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        String last = status("b").path("path").asText();
+        if (otherCluster) {
+            pretendAnotherCluster();
+        }
+        API.remove("etcdbackups/b");
+        create("b", HOURLY);
+        S3.refused = BackupReconcilerTest::isListing;
+        backUpHourly(etcd, 2);
+        assertThat(files()).hasSize(3);
+
+        S3.refused = request -> false;
+        backUpHourly(etcd, 1);
+        assertThat(files()).hasSize(otherCluster ? 3 : 2);
+        if (otherCluster) {
+            assertHeld(last);
+        }
+    }
+
+    @Test
+    void theHoldOfAnotherClustersBackupEndsWithTheFileAndNotWithItsRecord() {
+        create("b", "{backupIntervalInSecond: 3600, maxBackups: 4}");
+        backUpHourly(etcd, 2);
+        String last = status("b").path("path").asText();
+        pretendAnotherCluster();
+        backUpHourly(etcd, 1);
+        S3.objects.remove(key(last) + ".held");
+        backUpHourly(etcd, 1);
+        assertHeld(last);
+
+        S3.objects.remove(key(last));
+        backUpHourly(etcd, 1);
+        assertThat(status("b").has("held")).isFalse();
+    }
+
+    @Test
+    void aClusterThatWasRecordedByAFastClockCausesOneHold() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        String last = status("b").path("path").asText();
+        S3.objects.put("etcd/db_v0_2099-01-01-00:00:00.cluster-abc", new byte[1]);
+        backUpHourly(etcd, 4);
+        assertHeld(last);
+    }
+
+    @Test
+    void aSingleBackupAtThePathOfAPeriodicOneHidesNoChangeOfTheCluster() {
+        create("b", HOURLY);
+        backUpHourly(lagging, 1);
+        String last = status("b").path("path").asText();
+        API.remove("etcdbackups/b");
+        for (Server member : List.of(lagging, etcd)) {
+            create("b", "{}");
+            backUpHourly(member, 1);
+            API.remove("etcdbackups/b");
+        }
+        create("b", HOURLY);
+        backUpHourly(etcd, 3);
+        assertThat(files()).contains(key(last));
+    }
+
+    @Test
+    void aPeriodicBackupAtThePathOfASingleOneHidesNoChangeOfTheCluster() {
+        create("b", "{}");
+        backUpHourly(lagging, 1);
+        byte[] good = S3.objects.get("etcd/db");
+        for (String policy : List.of(HOURLY, "{}")) {
+            API.remove("etcdbackups/b");
+            create("b", policy);
+            backUpHourly(etcd, 1);
+        }
+        assertThat(S3.objects.values()).anyMatch(file -> Arrays.equals(file, good));
+    }
+
+    @Test
+    void aSingleBackupWaitsForAListingThatFailsJustNow() {
+        create("b", "{}");
+        backUpHourly(lagging, 1);
+        byte[] good = S3.objects.get("etcd/db");
+        API.remove("etcdbackups/b");
+        create("b", "{}");
+        S3.throttled = BackupReconcilerTest::isListing;
+        backUpHourly(etcd, 1);
+        assertThat(S3.objects.get("etcd/db")).isEqualTo(good);
+
+        S3.throttled = request -> false;
+        backUpHourly(etcd, 1);
+        assertHeld("backups/etcd/db_v1_2030-01-02-06:04:05");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSingleBackupRaisesNoAlertAboutTheClusterThatARestoreHasReplaced(boolean earlierRestore) {
+        create("b", "{}");
+        backUpHourly(lagging, 1);
+        API.remove("etcdbackups/b");
+        create("b", "{}");
+        backUpHourly(etcd, 1);
+        restored(status("b").path("clusterID").asText(), now.minus(Duration.ofMinutes(earlierRestore ? 90 : 30)));
+        reconcile("b");
+        assertThat(metrics.text()).contains(earlierRestore ? ALERT : NO_ALERT);
+    }
+
+    @Test
+    void aSingleBackupNeedsNoConditionalWriteIfTheListingShowsNoFile() {
+        S3.refused = request -> !request.header("If-None-Match").isEmpty()
+                || (request.method.equals("GET") && !isListing(request) && !S3.objects.containsKey("etcd/db"));
+        create("b", "{}");
+        reconcile("b");
+        assertThat(status("b").path("succeeded").asBoolean()).isTrue();
     }
 
     @Test
@@ -438,7 +553,7 @@ final class BackupReconcilerTest {
     /** The keys without the operator's records. */
     private static List<String> files() {
         return S3.objects.keySet().stream()
-                .filter(key -> !key.matches(".*\\.(held|accepted|cluster-\\w+)"))
+                .filter(key -> !key.matches(".*\\.(held|accepted|copy|cluster-\\w+)"))
                 .toList();
     }
 
