@@ -7,19 +7,23 @@ import dev.quoin.operator.restore.EtcdRestore;
 import dev.quoin.operator.runtime.Metrics;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.utils.URLUtils;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports installed CRDs that lack fields of the operator's own, since the API server drops such fields. It reads the API server's
- * OpenAPI document, which every account may read: the chart's role has no right to CRDs. Confined to one thread.
+ * Reports installed CRDs that lack fields or columns of the operator's own. The chart's role has no right to CRDs, so it reads the API
+ * server's OpenAPI document, which every account may read, and the table that {@code kubectl get} prints. Confined to one thread.
  */
 final class CrdCheck {
     static final String DOCUMENT = "/openapi/v3/apis/" + EtcdCluster.GROUP + "/" + EtcdCluster.VERSION;
@@ -35,14 +39,18 @@ final class CrdCheck {
     /** Kubernetes deletes an event after an hour. */
     private static final Duration REMINDER = Duration.ofMinutes(30);
 
+    private static final int TABLE_TIMEOUT_SECONDS = 10;
+
     private final KubernetesClient kubernetes;
+    private final String namespace;
     private final Metrics.Family outdated;
     private final Consumer<String> warnings;
     private String reported = "";
     private Instant reportedAt = Instant.MIN;
     private boolean unreadable;
 
-    CrdCheck(KubernetesClient kubernetes, Metrics metrics, Consumer<String> warnings) {
+    CrdCheck(KubernetesClient kubernetes, String namespace, Metrics metrics, Consumer<String> warnings) {
+        this.namespace = namespace;
         this.kubernetes = kubernetes;
         this.warnings = warnings;
         outdated = metrics.gauge(
@@ -80,10 +88,44 @@ final class CrdCheck {
             try (InputStream yaml = Crds.open(type)) {
                 JsonNode own = serialization.unmarshal(yaml, JsonNode.class);
                 compare(kind, own.at("/spec/versions/0/schema/openAPIV3Schema"), installed, missing);
+                if (missing.size() == before) {
+                    compareColumns(type, own.at("/spec/versions/0/additionalPrinterColumns"), missing);
+                }
             }
             outdated.set(missing.size() > before ? 1 : 0, "crd", HasMetadata.getFullResourceName(type));
         }
         return missing;
+    }
+
+    /** A table that the API server refuses shows nothing. */
+    private void compareColumns(Class<? extends HasMetadata> type, JsonNode own, List<String> missing) {
+        HttpRequest request = kubernetes
+                .getHttpClient()
+                .newHttpRequestBuilder()
+                .uri(URLUtils.join(
+                                kubernetes.getMasterUrl().toString(),
+                                "apis",
+                                EtcdCluster.GROUP,
+                                EtcdCluster.VERSION,
+                                "namespaces",
+                                namespace,
+                                HasMetadata.getPlural(type))
+                        + "?limit=1")
+                .header("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io")
+                .timeout(TABLE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .build();
+        HttpResponse<String> table =
+                kubernetes.getHttpClient().sendAsync(request, String.class).join();
+        if (table.isSuccessful()) {
+            List<String> installed = kubernetes
+                    .getKubernetesSerialization()
+                    .unmarshal(table.body(), JsonNode.class)
+                    .path("columnDefinitions")
+                    .findValuesAsText("name");
+            own.findValuesAsText("name").stream()
+                    .filter(column -> !installed.contains(column))
+                    .forEach(column -> missing.add(HasMetadata.getKind(type) + "'s column " + column));
+        }
     }
 
     private static void compare(String path, JsonNode own, JsonNode installed, List<String> missing) {
@@ -106,8 +148,8 @@ final class CrdCheck {
         if (missing.isEmpty() && !reported.isEmpty()) {
             LOG.info("the CRDs are up to date");
         } else if (!missing.isEmpty() && (!fields.equals(reported) || now.isAfter(reportedAt.plus(REMINDER)))) {
-            warnings.accept("The installed CRDs are older than the operator, so the API server drops " + fields
-                    + "; to update them, " + ADVICE);
+            warnings.accept("The installed CRDs are older than the operator, and lack " + fields + "; to update them, "
+                    + ADVICE);
             reportedAt = now;
         }
         reported = fields;

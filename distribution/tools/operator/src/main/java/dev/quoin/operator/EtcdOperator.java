@@ -73,7 +73,8 @@ final class EtcdOperator {
 
     /** The first check leaves the API server time to publish the CRDs that this process has installed. */
     private void checkCrds() {
-        CrdCheck check = new CrdCheck(kubernetes, metrics, text -> events.warning(lease(), "OutdatedCRDs", text));
+        CrdCheck check = new CrdCheck(
+                kubernetes, scope.namespace(), metrics, text -> events.warning(lease(), "OutdatedCRDs", text));
         var unused = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
                         .setNameFormat("crd-check")
                         .setDaemon(true)

@@ -2,6 +2,7 @@ package dev.quoin.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -29,11 +30,17 @@ final class CrdCheckTest {
 
     private final ObjectNode document = JsonNodeFactory.instance.objectNode();
     private final ObjectNode schemas = document.putObject("components").putObject("schemas");
+    private final ObjectNode backupTable = JsonNodeFactory.instance.objectNode();
     private volatile int code = 200;
     private final LoopbackServer server = new LoopbackServer() {
         @Override
         protected void handle(Request request) throws IOException {
-            request.reply(request.path.equals(CrdCheck.DOCUMENT) ? code : 404, document.toString());
+            if (request.path.endsWith("/namespaces/team/etcdbackups")
+                    && request.header("Accept").contains("as=Table")) {
+                request.reply(code, backupTable.toString());
+            } else {
+                request.reply(request.path.equals(CrdCheck.DOCUMENT) ? code : 404, document.toString());
+            }
         }
     };
     private final KubernetesClient client = new KubernetesClientBuilder()
@@ -45,7 +52,7 @@ final class CrdCheckTest {
             .build();
     private final Metrics metrics = new Metrics();
     private final List<String> warnings = new ArrayList<>();
-    private final CrdCheck check = new CrdCheck(client, metrics, warnings::add);
+    private final CrdCheck check = new CrdCheck(client, "team", metrics, warnings::add);
 
     @BeforeEach
     void installCrds() throws IOException {
@@ -54,6 +61,9 @@ final class CrdCheckTest {
                     PREFIX + HasMetadata.getKind(type),
                     new YAMLMapper().readTree(Crds.open(type)).at("/spec/versions/0/schema/openAPIV3Schema"));
         }
+        backupTable.set(
+                "columnDefinitions",
+                new YAMLMapper().readTree(Crds.open(EtcdBackup.class)).at("/spec/versions/0/additionalPrinterColumns"));
     }
 
     @AfterEach
@@ -79,7 +89,7 @@ final class CrdCheckTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains("drops EtcdCluster.status.conditions.reason, EtcdRestore.spec.id;")
+                .contains("lack EtcdCluster.status.conditions.reason, EtcdRestore.spec.id;")
                 .contains("kubectl apply -f kubernetes/crds/");
         assertThat(values()).containsExactly("0", "1", "1");
         check.run(Instant.EPOCH.plusSeconds(3000));
@@ -89,6 +99,15 @@ final class CrdCheckTest {
         check.run(Instant.EPOCH.plusSeconds(9000));
         assertThat(warnings).hasSize(2);
         assertThat(values()).containsExactly("0", "0", "0");
+    }
+
+    @Test
+    void namesAMissingColumn() {
+        ArrayNode columns = backupTable.withArrayProperty("columnDefinitions");
+        columns.remove(columns.findValuesAsText("name").indexOf("Held"));
+        check.run(Instant.EPOCH);
+        assertThat(warnings).singleElement().asString().contains("lack EtcdBackup's column Held;");
+        assertThat(values()).containsExactly("1", "0", "0");
     }
 
     @Test
