@@ -18,6 +18,8 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A person handles a cluster, its backup and its restores in a random order. The last backup of each history is never deleted,
@@ -127,6 +129,29 @@ final class HistoriesScenarioTest extends BackupFixture {
         kubectl("wait", "--for=condition=Held=false", "etcdbackup/example-hourly", "--timeout=6m");
         kubectl("delete", "etcdbackup/example-hourly");
         example.delete();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            EtcdCluster | size: 1, paused: true
+            EtcdBackup  | etcdEndpoints: ["http://127.0.0.1:1"], storageType: Volume, volume: {path: none}
+            EtcdRestore | etcdCluster: {name: none}, backupStorageType: Volume, volume: {path: none}
+            """)
+    void aResourceThatIsCreatedAgainAtOnceIsReconciled(String kind, String spec) {
+        // kubectl is too slow to get between a deletion and its reconciliation.
+        var resource = KUBERNETES
+                .client()
+                .resource("---\n{apiVersion: etcd.database.coreos.com/v1beta2, kind: " + kind
+                        + ", metadata: {name: again}, spec: {" + spec + "}}")
+                .inNamespace(NAMESPACE);
+        for (int i = 0; i < 8; i++) {
+            resource.delete();
+            resource.create();
+            eventually("a status of the " + kind)
+                    .until(() -> !kubectl("get", kind + "/again", "-o", "jsonpath={.status}")
+                            .isEmpty());
+        }
+        resource.delete();
     }
 
     private String history() {

@@ -8,6 +8,7 @@ import dev.quoin.operator.runtime.AbsentException;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.MissedEvents;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.storage.Stores;
@@ -17,9 +18,11 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.MaxReconciliationInterval;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +61,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     private final PathOwners paths;
     private final ContinuousBackups continuous;
     private final PendingUploads uploads = new PendingUploads();
+    private final MissedEvents<EtcdBackup> missed = new MissedEvents<>();
     private final Semaphore slots = new Semaphore(CONCURRENT_BACKUPS_MAX);
 
     public BackupReconciler(
@@ -80,8 +84,14 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
 
     @Override
     public UpdateControl<EtcdBackup> reconcile(EtcdBackup backup, Context<EtcdBackup> context) {
+        missed.reconciling(backup, context.isPrimaryResourceDeleted());
         UpdateControl<EtcdBackup> control = UpdateControl.noUpdate();
         return reconcile(backup).map(control::rescheduleAfter).orElse(control);
+    }
+
+    @Override
+    public List<EventSource<?, EtcdBackup>> prepareEventSources(EventSourceContext<EtcdBackup> context) {
+        return List.of(missed.source(context));
     }
 
     /** Returns when to look again. */

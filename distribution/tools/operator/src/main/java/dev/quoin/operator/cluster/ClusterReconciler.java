@@ -3,6 +3,7 @@ package dev.quoin.operator.cluster;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.MissedEvents;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
         maxReconciliationInterval = @MaxReconciliationInterval(interval = 30, timeUnit = TimeUnit.SECONDS))
 public final class ClusterReconciler implements Reconciler<EtcdCluster> {
     private final ClusterController controller;
+    private final MissedEvents<EtcdCluster> missed = new MissedEvents<>();
 
     public ClusterReconciler(
             KubernetesClient kubernetes, Scope scope, Events events, Metrics metrics, Restores restores) {
@@ -48,6 +50,7 @@ public final class ClusterReconciler implements Reconciler<EtcdCluster> {
 
     @Override
     public UpdateControl<EtcdCluster> reconcile(EtcdCluster cluster, Context<EtcdCluster> context) {
+        missed.reconciling(cluster, context.isPrimaryResourceDeleted());
         UpdateControl<EtcdCluster> control = UpdateControl.noUpdate();
         return controller.reconcile(cluster).map(control::rescheduleAfter).orElse(control);
     }
@@ -58,7 +61,7 @@ public final class ClusterReconciler implements Reconciler<EtcdCluster> {
                 .withLabelSelector("app=etcd," + Labels.CLUSTER)
                 .withNamespacesInheritedFromController()
                 .build();
-        return List.of(new InformerEventSource<>(pods, context));
+        return List.of(new InformerEventSource<>(pods, context), missed.source(context));
     }
 
     /** The operator's own writes of the status start no pass. */

@@ -5,6 +5,7 @@ import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.MissedEvents;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.storage.Stores;
@@ -13,12 +14,15 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
     private final RestoreRun.Services services;
     private final Scope scope;
     private final InstantSource clock;
+    private final MissedEvents<EtcdRestore> missed = new MissedEvents<>();
 
     public RestoreReconciler(
             KubernetesClient kubernetes,
@@ -69,6 +74,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
 
     @Override
     public UpdateControl<EtcdRestore> reconcile(EtcdRestore restore, Context<EtcdRestore> context) throws IOException {
+        missed.reconciling(restore, context.isPrimaryResourceDeleted());
         UpdateControl<EtcdRestore> control = UpdateControl.noUpdate();
         try {
             return reconcile(restore).map(control::rescheduleAfter).orElse(control);
@@ -80,6 +86,11 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
             services.events().warning(restore, "RestoreDelayed", String.valueOf(e.getMessage()));
             return control.rescheduleAfter(AFTER_REFUSAL);
         }
+    }
+
+    @Override
+    public List<EventSource<?, EtcdRestore>> prepareEventSources(EventSourceContext<EtcdRestore> context) {
+        return List.of(missed.source(context));
     }
 
     /** Returns when to look again. */
