@@ -35,7 +35,7 @@ final class BackupMetrics {
                 "etcd_operator_backups_retention_failures_total", "Backups after which old files could not be deleted");
         held = metrics.gauge(
                 "etcd_operator_backups_held",
-                "1 while the cluster may lack the data of a held backup, and nobody has accepted that");
+                "Held backups whose data the cluster may lack, and that nobody has accepted");
     }
 
     void retentionFailed(EtcdBackup backup) {
@@ -59,7 +59,7 @@ final class BackupMetrics {
         size.set(status.size() == null ? 0 : status.size().doubleValue(), labels(backup));
         failing.set(status.reason() == null ? 0 : 1, labels(backup));
         retentionFailures.add(0, labels(backup));
-        held.set(status.alert() ? 1 : 0, labels(backup));
+        held.set(status.unaccepted(), labels(backup));
         showDeadline(backup, status);
         if (status.timeline() != null) {
             timeline.set(status.timeline(), labels(backup));

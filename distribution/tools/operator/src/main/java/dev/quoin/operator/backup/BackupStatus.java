@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,9 @@ public record BackupStatus(
 
     /** The condition of a backup with holds: true until they are accepted. Unlike {@code held}, the CRD of 1.3.0 keeps it. */
     private static final String HELD = "Held";
+
+    /** How that condition's message ends if several holds are not accepted. */
+    private static final Pattern MORE = Pattern.compile(" and (\\d{1,9}) more$");
 
     static final BackupStatus EMPTY = new BackupStatus(
             PENDING, false, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
@@ -144,7 +149,8 @@ public record BackupStatus(
                             HELD,
                             holds.alert(),
                             holds.alert() ? "DataMayBeLost" : "Accepted",
-                            holds.paths().get(0)));
+                            holds.paths().get(0)
+                                    + (holds.unaccepted() > 1 ? " and " + (holds.unaccepted() - 1) + " more" : "")));
         }
         return with(Strings.emptyToNull(text), holds.paths().isEmpty() ? null : holds.paths(), next);
     }
@@ -159,7 +165,20 @@ public record BackupStatus(
 
     /** Whether there is a hold that nobody has accepted. */
     boolean alert() {
-        return hold().map(it -> "True".equals(it.getStatus())).orElse(held != null);
+        return unaccepted() > 0;
+    }
+
+    /** The number of such holds. */
+    int unaccepted() {
+        Condition hold = hold().orElse(null);
+        if (hold == null) {
+            return held == null ? 0 : held.size();
+        }
+        if (!"True".equals(hold.getStatus())) {
+            return 0;
+        }
+        Matcher more = MORE.matcher(Strings.nullToEmpty(hold.getMessage()));
+        return 1 + (more.find() ? Integer.parseInt(more.group(1)) : 0);
     }
 
     private List<Condition> withoutHold() {

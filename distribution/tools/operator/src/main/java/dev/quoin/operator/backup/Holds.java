@@ -37,12 +37,16 @@ final class Holds {
      * What the status shows.
      *
      * @param paths first those that nobody has accepted, each kind with the highest revision first
-     * @param alert whether there is one that nobody has accepted
+     * @param unaccepted how many nobody has accepted
      */
-    record Summary(List<String> paths, boolean alert) {
+    record Summary(List<String> paths, long unaccepted) {
+        boolean alert() {
+            return unaccepted > 0;
+        }
+
         @Nullable
         String warning() {
-            return !alert
+            return !alert()
                     ? null
                     : "the cluster may lack the data of the backup " + paths.get(0)
                             + ", because its revision is lower or its ID has changed; that file is held."
@@ -84,7 +88,9 @@ final class Holds {
         } catch (IOException e) {
             listingFailure = e;
             inSeries(Stream.ofNullable(status.path())).forEach(file -> names.add(file.name()));
-            shown.forEach(file -> names.addAll(List.of(file.name(), file.name() + (status.alert() ? "" : ACCEPTED))));
+            shown.forEach(file -> names.add(file.name()));
+            inSeries(Stream.ofNullable(status.held()).flatMap(List::stream).skip(status.unaccepted()))
+                    .forEach(file -> names.add(file.name() + ACCEPTED));
         }
         for (File file : shown) {
             if (names.contains(file.name())
@@ -201,7 +207,7 @@ final class Holds {
                         .limit(SHOWN_MAX)
                         .map(file -> spec.location().path(file.name()))
                         .toList(),
-                !held.stream().allMatch(this::isAccepted));
+                held.stream().filter(file -> !isAccepted(file)).count());
     }
 
     /** The files that retention sees, newest first. The new backup stays even if others have later times. */

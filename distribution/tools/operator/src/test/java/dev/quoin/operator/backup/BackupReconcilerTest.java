@@ -216,6 +216,25 @@ final class BackupReconcilerTest {
     }
 
     @Test
+    void theMetricCountsTheHoldsThatRaiseTheAlert() {
+        create("b", HOURLY);
+        backUpHourly(etcd, 1);
+        Instant restore = now.plusSeconds(60);
+        for (Server member : List.of(lagging, etcd, lagging)) {
+            backUpHourly(member, 1);
+        }
+        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 3");
+
+        restored(status("b").path("clusterID").asText(), restore);
+        reconcile("b");
+        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 2");
+        API.remove("etcdclusters/c");
+        S3.refused = BackupReconcilerTest::isListing;
+        reconcile("b");
+        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 2");
+    }
+
+    @Test
     void aHoldAndItsAlertOutliveACrdThatDropsThem() {
         create("b", HOURLY);
         backUpHourly(etcd, 1);
@@ -227,7 +246,7 @@ final class BackupReconcilerTest {
         API.apply("EtcdBackup", "b", "status: {held: null, clusterID: null}");
         S3.refused = BackupReconcilerTest::isListing;
         reconcile("b");
-        assertThat(metrics.text()).contains(ALERT);
+        assertThat(metrics.text()).contains("_held{namespace=\"team\",name=\"b\"} 2");
         assertThat(files()).contains(key(last));
     }
 

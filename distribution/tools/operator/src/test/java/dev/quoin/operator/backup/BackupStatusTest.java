@@ -16,7 +16,7 @@ final class BackupStatusTest {
     private static final BackupRun.Saved SAVED = new BackupRun.Saved(
             "p",
             new SnapshotSource.Taken(new Snapshot(Path.of("p"), 1, "", 1, ""), "3.5.33", "a"),
-            new Holds.Summary(List.of(), false),
+            new Holds.Summary(List.of(), 0),
             null);
 
     private BackupStatus status = BackupStatus.EMPTY;
