@@ -75,8 +75,9 @@ public final class ServerFramework {
 
     /** The service that is there while a member serves; by its name, because its class is not ours. */
     private static final String READY = "dev.quoin.api.server.Ready";
-    /** Handles the failure of a member while one of its bundles is updated. */
-    private static final String FAILURE_HANDLER = "(quoin.role=" + ServiceRoles.FATAL_IN_OPERATION + ")";
+    /** Handles the failure of a member while one of its bundles is updated, or when a provider has arrived. */
+    private static final String FAILURE_HANDLER = "(|(quoin.role=" + ServiceRoles.FATAL_IN_OPERATION + ")(quoin.role="
+            + ServiceRoles.FATAL_OUTSIDE_OPERATION + "))";
     /** With the framework's UUID, a property that {@code operations} sets while {@code peer} or {@code auth} is stopped. */
     private static final String WITHHELD = "quoin.withheld.";
 

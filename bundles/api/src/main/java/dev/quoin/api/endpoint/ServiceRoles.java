@@ -23,6 +23,9 @@ public final class ServiceRoles {
     /** {@code Predicate<String>}, from a running operation: returns true if it handles the failure of the member. */
     public static final String FATAL_IN_OPERATION = "fatal-in-operation";
 
+    /** Like {@link #FATAL_IN_OPERATION}, but registered at all times, so it does not mean that the member is being restarted. */
+    public static final String FATAL_OUTSIDE_OPERATION = "fatal-outside-operation";
+
     /**
      * {@code BooleanSupplier}, from the launcher and {@code operations}: whether all bundles are started. A starting member
      * waits for it.

@@ -2,6 +2,7 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.Secrets;
 import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -33,7 +34,7 @@ public record LateProviders(
         return context.registerService(
                 Predicate.class.getName(),
                 taker,
-                FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.FATAL_IN_OPERATION)));
+                FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.FATAL_OUTSIDE_OPERATION)));
     }
 
     private boolean takes(String reason) {
@@ -53,9 +54,9 @@ public record LateProviders(
     }
 
     private boolean operationTakesIt() {
-        String role = "(" + ServiceRoles.PROPERTY + "=" + ServiceRoles.FATAL_IN_OPERATION + ")";
         try {
-            return context.getServiceReferences(Predicate.class, role).size() > 1;
+            return !context.getServiceReferences(Predicate.class, Member.IN_OPERATION_FILTER)
+                    .isEmpty();
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
