@@ -43,8 +43,6 @@ final class LogDirectory {
         if (names.isEmpty() || context.retained().newestMark(directory).isPresent()) {
             return () -> {};
         }
-        // A log that was left open under another path holds these files if their directory has been moved.
-        context.retained().close();
         SegmentName newest = names.get(names.size() - 1);
         DiskFile file = disk.open(newest.in(directory));
         try {
