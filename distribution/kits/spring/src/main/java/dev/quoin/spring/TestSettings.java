@@ -24,6 +24,7 @@ import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -38,6 +39,9 @@ import org.springframework.core.io.Resource;
  */
 final class TestSettings extends PropertySource<Object> {
     private static final String NAME = "quoinTestSettings";
+
+    /** The name of a property, and of the source that Spring Boot makes of its value. */
+    private static final String INLINE_JSON = "spring.application.json";
 
     /** These patterns match {@link PropertyNames#plain} names. */
     private static final Pattern PLACES = Pattern.compile("members|endpoints"
@@ -170,9 +174,21 @@ final class TestSettings extends PropertySource<Object> {
                         || (!secured && TLS.matcher(plain).matches()));
     }
 
-    /** Spring puts a test's annotations and dynamic properties before the system properties. */
+    /**
+     * Spring puts a test's annotations and dynamic properties before the system properties. The same place is taken by Spring Cloud's
+     * remote configuration, and by inline JSON, which belongs to whoever has set it.
+     */
     private boolean isOfTheTest(PropertySource<?> source) {
         var sources = environment.getPropertySources();
+        if (source.getName().startsWith("bootstrapProperties")) {
+            return false;
+        } else if (source.getName().equals(INLINE_JSON)) {
+            return sources.stream()
+                    .anyMatch(other -> other instanceof EnumerablePropertySource<?>
+                            && !other.equals(source)
+                            && other.containsProperty(INLINE_JSON)
+                            && isOfTheTest(other));
+        }
         int system = sources.precedenceOf(named(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
         return sources.precedenceOf(source) < system
                 || (source instanceof OriginTrackedMapPropertySource file

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,19 @@ final class TestSettingsTest {
         assertThat(member.dataDirectory()).contains("quoin-test-");
         assertThat(member.join()).isEmpty();
         assertThat(member.flags()).isEmpty();
+    }
+
+    @Test
+    void sourcesThatPrecedeTheSystemPropertiesWithoutTheTestAreTheApplications() {
+        var sources = environment.getPropertySources();
+        for (String name : List.of("spring.application.json", "bootstrapProperties-configClient")) {
+            sources.addFirst(new MapPropertySource(name, Map.of("quoin.member.data-directory", "/data")));
+        }
+        assertThat(requireNonNull(inTest(Map.of()).member()).dataDirectory()).contains("quoin-test-");
+        assertThat(requireNonNull(
+                                inTest(Map.of("spring.application.json", "{}")).member())
+                        .dataDirectory())
+                .isEqualTo("/data");
     }
 
     @Test
