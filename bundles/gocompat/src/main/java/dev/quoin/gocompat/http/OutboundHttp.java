@@ -14,8 +14,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -162,30 +164,43 @@ public final class OutboundHttp {
         }
     }
 
-    /** A socket has no write time-out, so a timer closes the connection under a write that blocks. */
+    /**
+     * A socket has no write time-out, so a timer closes the connection under a write that blocks. The JDK's shared timer thread never
+     * ends, and would keep the caller's class loader.
+     */
     private void upload(InputStream body, OutputStream out, HttpURLConnection connection) throws IOException {
-        byte[] buffer = new byte[WRITE_BYTES];
-        for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
-            CompletableFuture<Boolean> written = new CompletableFuture<>();
-            var unused = written.orTimeout(idleTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(timeout -> {
-                        Thread closer = new Thread(connection::disconnect, "http-write-timeout");
-                        closer.setDaemon(true);
-                        closer.start();
-                        return false;
-                    });
-            try {
-                out.write(buffer, 0, count);
-                out.flush();
-            } catch (IOException | RuntimeException e) {
-                if (written.complete(false)) {
-                    throw e;
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "http-write-timeout");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setRemoveOnCancelPolicy(true);
+        try {
+            byte[] buffer = new byte[WRITE_BYTES];
+            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+                AtomicBoolean ended = new AtomicBoolean();
+                Runnable close = () -> {
+                    if (!ended.getAndSet(true)) {
+                        connection.disconnect();
+                    }
+                };
+                Future<?> timeout = timer.schedule(close, idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
+                try {
+                    out.write(buffer, 0, count);
+                    out.flush();
+                } catch (IOException | RuntimeException e) {
+                    if (!ended.getAndSet(true)) {
+                        throw e;
+                    }
                 }
+                if (ended.getAndSet(true)) {
+                    throw new SocketTimeoutException("Write timed out");
+                }
+                timeout.cancel(false);
             }
-            if (!written.complete(true)) {
-                throw new SocketTimeoutException("Write timed out");
-            }
+            out.close();
+        } finally {
+            timer.shutdownNow();
         }
-        out.close();
     }
 }
