@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 /**
  * Follows the state of a client's connection until it or the client is closed, from {@link Client#onConnectionState}. Thread-safe.
  *
+ * <p>It reports nothing if the client fails over to another member in less than about 6 s. A lock or a leadership needs
+ * no monitor, because its own {@code onLost} callback reports the loss.
+ *
  * @since 1.2
  */
 public final class ConnectionMonitor implements AutoCloseable {

@@ -12,7 +12,11 @@ import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
-/** Finds the PIDs that configure bundles with request filters, and tells the member in this framework their keys. */
+/**
+ * Finds the PIDs that configure bundles with request filters, and tells the member in this framework their keys.
+ *
+ * <p>These are the PIDs of the components in each running bundle that imports {@code dev.quoin.api.filter}.
+ */
 final class FilterPids implements AutoCloseable {
     /** The member exempts the keys in this service property from its filters. This bundle also runs without the member's API. */
     private static final String KEYS = "quoin.filter.configuration-keys";

@@ -50,7 +50,11 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects this bundle's parts, and runs the {@link Reconciler} on a thread of its own. */
+/**
+ * Connects this bundle's parts, and runs the {@link Reconciler} on a thread of its own.
+ *
+ * <p>An idle member reads the keys locally twice a second, and asks its peers every ten seconds.
+ */
 final class Agent {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final long STARTING_MILLIS = 20;

@@ -5,7 +5,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs how far a rebuild of the key index has come, which takes minutes for millions of records. One thread. */
+/**
+ * Logs how far a rebuild of the key index has come, which takes minutes for millions of records. One thread.
+ *
+ * <p>It logs {@code rebuilding the key index} every 5 seconds.
+ */
 final class RebuildProgress {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 

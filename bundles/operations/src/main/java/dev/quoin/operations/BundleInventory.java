@@ -23,7 +23,12 @@ import java.util.Optional;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Version;
 
-/** Reports this member's bundles for the comparison with other members. The same jar gives the same text on each. */
+/**
+ * Reports this member's bundles for the comparison with other members. The same jar gives the same text on each.
+ *
+ * <p>A bundle that was added or updated is shown with the first twelve digits of its jar's SHA-256. An unchanged bundle
+ * of the release is shown as {@code standard}.
+ */
 final class BundleInventory implements StatusSource {
     private static final int HASH_BYTES = 6;
 

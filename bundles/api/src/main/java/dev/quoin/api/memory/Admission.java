@@ -6,6 +6,13 @@ import dev.quoin.api.memory.Charge.Kind;
  * Decides whether a charge fits. A request or a response fits if its class holds no more than its share, whatever the other
  * classes hold. Beyond that it may borrow unused memory, up to the ceiling of its class. Borrowed memory cannot be taken back,
  * so the total may pass the limit until the borrowers have finished. Any thread.
+ *
+ * <p>Borrowed memory cannot be taken back, so the usage may exceed the budget until the borrowers have finished. Two
+ * rules protect the heap meanwhile. A response above 20 % waits until each other class of large responses has shrunk to
+ * 25 %. A large request or response that would take the total above 165 % waits in spite of its share, except for a
+ * response when almost no other is held.
+ *
+ * <p>Memory counts as short while calls wait, or 70 % of the budget are in use.
  */
 final class Admission {
     /** A class admits its next charge while its other charges hold no more than this. */

@@ -7,6 +7,14 @@ import java.util.List;
 /**
  * The classes of charges. Each has its own counter and its own queue, and {@link Admission} guarantees each a share of the
  * budget. Memory that is released is offered to the classes in this order.
+ *
+ * <p>A charge is small up to 32 KiB. A transaction's request counts as a write, and its response counts as a read if
+ * the transaction has only ranges. A watcher is slow if it reads less than about 1 MB/s.
+ *
+ * <p>Within a class, connections take turns, and the calls of one connection keep their order. Unless a connection is
+ * at its own limit, its next call is overtaken at most once by each other connection. Only essential calls skip the
+ * queue: keep-alives, deletes, compactions, health checks and metrics. They have a reserve of an eighth of the budget,
+ * of which one connection gets 1 % of the budget.
  */
 enum Share {
     SMALL_PEER(Kind.PEER, true, 0, 0),

@@ -4,7 +4,11 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 
-/** The one open transaction. Its thread holds the queue's lock. */
+/**
+ * The one open transaction. Its thread holds the queue's lock.
+ *
+ * <p>An aborted transaction fails the store, so that nothing of it is stored.
+ */
 public final class BufferedTxn implements StoreTxn {
 
     /** A transaction spills whenever it has appended this many records, or {@link #SPILL_BYTES}. */

@@ -5,7 +5,12 @@ import dev.quoin.gocompat.errors.SafeCaller;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the calls into one engine, and translates what they throw. Any thread. */
+/**
+ * Makes the calls into one engine, and translates what they throw. Any thread.
+ *
+ * <p>An engine's failure to open is a {@code DamagedStoreException}, unless an error of the operating system is among
+ * its causes.
+ */
 record EngineCalls(String engine) {
 
     <T extends @Nullable Object> T call(SafeCaller.Call<T, Throwable> call) throws BackendException {

@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs every operation of the contract on a scratch store, and compares the answers with a model. The operations are always the same,
  * so that all members and all starts come to the same verdict. They are only of the forms that a member makes.
+ *
+ * <p>A member skips the examination for its existing store, with a warning, if the disk has less than 32 MiB free or no
+ * room for a scratch store.
  */
 public final class Examination {
 

@@ -32,6 +32,11 @@ import org.slf4j.LoggerFactory;
  * batch in a {@link TeeQueue}, copies the snapshot, reads the copy back, replays the batches, and switches during one short pause of
  * the writer thread. Transactions continue throughout. A crash leaves the old directory valid before the marker's rename and
  * the new one after it; a failure before the rename leaves the store as it was.
+ *
+ * <p>A migration never slows the writers down. It takes at least the size in use divided by {@code backend-copy-rate},
+ * plus the time to read the copy back; a changed rate also applies to a running copy. A switch to {@code memory} first
+ * writes a checkpoint, unless a recent one exists. A defragmentation first waits for an earlier one, and for at most 10
+ * minutes for a pending compaction.
  */
 public final class Migration implements StoreMove {
 

@@ -13,6 +13,9 @@ import java.util.Optional;
 /**
  * Keeps the {@link Sizes} of an engine's store as batches are applied, and stores them with each batch in a {@link SizeRecord} and an
  * {@link Inventory}, which its snapshots hide. A batch must have at most one operation for each key.
+ *
+ * <p>The records are counted whenever an engine opens the store. If some are missing at a start, the member rebuilds
+ * the store. If they are missing after an update of the engine, it rolls the update back before it writes to the store.
  */
 public final class MeasuredBackend extends ForwardingBackend {
 

@@ -15,6 +15,10 @@ import java.util.function.LongSupplier;
  * <p>A connection is judged as a whole: it has <em>stalled</em> if it has made no progress for {@link #STALL_TICKS} since a probe was
  * sent. Progress is any response that only a member that applies entries can give, and any data that the probe has to wait behind.
  * Other responses do not count, because a member whose disk hangs still answers pings, health checks, renewals and serializable reads.
+ *
+ * <p>A probe is sent when a call is overdue or has failed, and every 5 s while the connection has watches but shows no
+ * progress. A stall takes a second. A silent connection gets another second for each 32 KiB of large requests that are
+ * on their way.
  */
 final class Endpoint {
     /** An attempt without a response causes a probe after so many ticks, and then at half its age. */

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls leave an endpoint only for one that has served while it has stalled, so nothing is repeated while the whole cluster is
  * slow. If no endpoint serves, that other one is a new connection from the {@link Redialer}.
+ *
+ * <p>A call that may be sent again moves after 2 to 3 s. Any other write waits for its answer, for its deadline, or
+ * until an unanswered HTTP/2 ping ends the connection. So if there are several endpoints and a member has been idle for
+ * a second, a write first waits for a health check. A {@code Watch}, {@code LeaseKeepAlive} or {@code Observe} stream
+ * that the application has opened itself ends with {@code UNAVAILABLE} when its member stalls.
  */
 final class Monitor {
     private static final int IDLE_TICKS_MAX = 20;

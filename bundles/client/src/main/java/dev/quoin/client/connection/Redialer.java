@@ -11,6 +11,10 @@ import java.util.function.BiPredicate;
  * Tries a new connection while none of a client's endpoints serves, because an address may lead to several members. Such a spare
  * carries only a probe until it replaces the old connection. A further try does not end the last ones, which a distant or busy
  * member may be about to answer. Only the monitor's tick calls this.
+ *
+ * <p>The pauses between the tries double from 1 to 16 s, and at most three tries are open. With several endpoints the
+ * first try comes after 3 s. If one of them still answers, the cluster probably has no quorum, and the first try comes
+ * after 16 s.
  */
 final class Redialer {
     private static final int PAUSE_TICKS_MIN = 4;

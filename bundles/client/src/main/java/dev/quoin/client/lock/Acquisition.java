@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member that applies nothing may still pass renewals on. A waiter there would never learn of its turn, and keep all others
  * out. So it gives its lease up when the regular read of its {@link Contender} has had no answer for a TTL.
+ *
+ * <p>That read is made every 5 s, and the wait for its answer is at least 5 s.
  */
 public final class Acquisition extends Reconciler implements Claim {
     /** A lock or election, and how a participant enters it. */

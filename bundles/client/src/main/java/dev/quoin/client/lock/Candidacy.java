@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Campaigns again and again until it is closed. When a term ends, its key is deleted once the callbacks have returned, so the
  * next leader starts after this one has stopped. If they have not returned after a TTL, the lease is left to expire.
+ *
+ * <p>The candidate then reports that it is still waiting for the callbacks.
  */
 public final class Candidacy extends Reconciler implements Claim {
     /** The application's code. */

@@ -10,6 +10,9 @@ import java.util.Set;
 /**
  * One client's acquisitions of one name, in the order of their arrival. Only the first few are admitted to the cluster's queue, so
  * the client's cost does not grow with its threads, and another process waits behind at most that many.
+ *
+ * <p>When an admitted acquisition gives up, a later one takes over its place, so that a client with time limits does
+ * not fall back to the end of the queue. That acquisition may thus overtake others.
  */
 final class LocalQueue {
     static final int ADMITTED_MAX = 8;

@@ -15,6 +15,10 @@ import io.grpc.Metadata;
  *
  * <p>Two requests tell the revision of the stream's member. A watcher's creation is always answered, but it is refused and audited
  * once the stream's token has expired. A progress request needs no permission, but healthy servers and proxies may ignore it.
+ *
+ * <p>The stream's owner reads the store's revision every 5 s. If that is newer than what the stream has shown, it asks
+ * the stream's own member for its revision. If the stream stays behind for 10 s without advancing, the owner opens it
+ * again, and its watches resume without a gap.
  */
 public final class StreamProgress extends ClientStreamTracer.Factory {
     /** What a check has found. */

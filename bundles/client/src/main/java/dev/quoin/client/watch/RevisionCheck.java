@@ -22,6 +22,8 @@ import java.util.function.LongConsumer;
  * Ends the watchers that have passed revisions which the store no longer has, as after a restore. They would otherwise skip all
  * events up to their old revision. It also runs periodically, because a proxy keeps its clients' streams open through a restore.
  * The same reads find the streams whose member has stalled.
+ *
+ * <p>The check runs every 5 s, and whenever a watch resumes.
  */
 public final class RevisionCheck {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);

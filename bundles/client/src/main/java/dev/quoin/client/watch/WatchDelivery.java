@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 /**
  * Gives a watcher's responses to the application's listener. A shared stream cannot wait for one listener, so the watcher of a
  * listener that is too far behind is paused, and resumes from the server's history. Thread-safe.
+ *
+ * <p>If the listener throws an exception that cannot be printed, the watch fails with a replacement that can be
+ * printed.
  */
 public final class WatchDelivery implements Watcher.Sink {
     /** All listeners together may be so many times as far behind as a single one. */

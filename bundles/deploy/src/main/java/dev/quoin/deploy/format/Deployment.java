@@ -6,6 +6,10 @@ import java.util.Objects;
 /**
  * The document that an operator signs.
  *
+ * <p>The rollback of a completed deployment is itself a deployment, and returns to the last one that differed. It is
+ * refused if it would remove the storage engine that a member uses and has no engine to return to. That is so if the
+ * members used different engines before, or if one was switched locally.
+ *
  * @param cluster the name of the cluster for which it is meant
  * @param serial a number that grows with each deployment of that cluster; 0 only in {@link #NONE}
  * @param previous what the cluster ran before, and returns to if the rollout fails

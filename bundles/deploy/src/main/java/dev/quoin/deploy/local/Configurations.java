@@ -30,7 +30,12 @@ import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.ConfigurationListener;
 import org.slf4j.LoggerFactory;
 
-/** Writes a deployment's configurations to Config Admin. Messages name PIDs and properties, and never a value. */
+/**
+ * Writes a deployment's configurations to Config Admin. Messages name PIDs and properties, and never a value.
+ *
+ * <p>If a plugin's exception quotes a secret of four or more characters, one of its lines, or the password of a URL in
+ * it, the log and the commands show three asterisks instead.
+ */
 public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services) {
     /** The private property that marks a deployed configuration. */
     private static final String MARK = ".quoin.deploy";

@@ -24,7 +24,13 @@ import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** Tries new code on a deployment's samples, and on the clients' requests. */
+/**
+ * Tries new code on a deployment's samples, and on the clients' requests.
+ *
+ * <p>It watches each changed filter, authenticator, HTTP handler and gRPC service, and each one that depends on a
+ * changed bundle. Samples reach only filters, which see them with the root role if their user is absent or
+ * {@code root}. A trial of no duration leaves only the samples.
+ */
 record RequestTrial(BundleContext context, Services services) implements CallCounters {
 
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);

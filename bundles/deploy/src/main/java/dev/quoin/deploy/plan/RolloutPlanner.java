@@ -12,6 +12,12 @@ import java.util.stream.Stream;
 /**
  * Decides one member's next action in a rollout. Every member runs it, so there is no coordinator that could be lost.
  *
+ * <p>A rollback, like the return after a failure, needs only a quorum. Only two of its steps wait. An update that
+ * restarts the member waits until the others are a quorum. And if a plugin's stop has ended or blocked a member, the
+ * next member waits unless the rest are a quorum.
+ *
+ * <p>A rollout continues when the leader changes, and while NOSPACE is raised.
+ *
  * @param others the other members, which were asked after {@code rollout} was read
  * @param leader the ID of the Raft leader
  * @param expected the IDs in {@link Deployment#members}

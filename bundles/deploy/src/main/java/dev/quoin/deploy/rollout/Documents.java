@@ -21,6 +21,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the newest acceptable document in the key and among the peers. Asking the peers keeps a new member from being misled by a
  * key that was deleted, or overwritten with an old document. One thread calls {@link #update}; any thread may read.
+ *
+ * <p>A document that is copied from another cluster of the same name, as {@code make-mirror} does, comes without its
+ * jars. A serving cluster ignores it, unless it names one of that cluster's members and builds on its deployment. It is
+ * then an ordinary rollout, which fails if a jar is missing.
+ *
+ * <p>A member that restarts checks the signature of its own copy, and replaces an edited copy with the cluster's.
  */
 public final class Documents {
     private static final Logger LOG = LoggerFactory.getLogger(Documents.class);

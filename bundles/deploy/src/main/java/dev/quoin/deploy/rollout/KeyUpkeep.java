@@ -6,7 +6,12 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a member that does not change writes to the two keys. */
+/**
+ * What a member that does not change writes to the two keys.
+ *
+ * <p>If a client deletes or overwrites the keys, the members thus restore them from their verified copies within
+ * seconds.
+ */
 record KeyUpkeep(StateStore store, ClusterAccess cluster, Documents documents) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyUpkeep.class);
 

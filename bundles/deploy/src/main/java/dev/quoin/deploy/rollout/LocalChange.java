@@ -25,6 +25,13 @@ import java.util.stream.Stream;
 /**
  * Takes one member to the goal of a deployment, a step at a time. A step may restart this very bundle or end the process, so all
  * that the next step needs is in the {@link StateStore}.
+ *
+ * <p>From the step that changes a bundle on, the requests that its old or new filters would see wait until the samples
+ * have passed. Requests for its endpoints and authenticators wait until the new version has started.
+ *
+ * <p>Bundles that are installed together with a switch of the engine are tried before the switch, and again after a
+ * removal, so a turn can have three trials. A fault in a plugin's stop fails the deployment that replaces the plugin,
+ * but a rollback gets past it. An exception from a component's deactivation is only logged.
  */
 final class LocalChange {
     static final String CONFIGURE = "write the configurations";

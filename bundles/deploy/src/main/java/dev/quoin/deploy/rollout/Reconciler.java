@@ -19,7 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings one member into line with the cluster's deployment. One thread calls it; any thread may read {@link #progress}. */
+/**
+ * Brings one member into line with the cluster's deployment. One thread calls it; any thread may read {@link
+ * #progress}.
+ *
+ * <p>A member that lacks the deployment replicates and votes, and serves the v2 API, which no filter sees. It applies
+ * the deployment even if another member is down. If it cannot run the deployment, it tries again with a growing delay,
+ * and the others stay as they are.
+ */
 public final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
     private static final long IDLE_POLL_MILLIS = 10_000;

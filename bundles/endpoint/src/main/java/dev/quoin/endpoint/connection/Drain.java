@@ -5,7 +5,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Counts what a graceful stop waits for. Watches and other endless calls are not counted. Thread-safe. */
+/**
+ * Counts what a graceful stop waits for. Watches and other endless calls are not counted. Thread-safe.
+ *
+ * <p>etcd 3.7 instead waits 7 seconds for the watches at each port.
+ */
 public final class Drain {
     /** etcd waits for its request time-out, which is this long by default. */
     public static final int SECONDS_MAX = 7;

@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The heap of open connections. They have a share of their own, and beyond it borrow heap that the member's keys do not need
  * yet. When the keys need that heap, the connections that borrowed it are closed. Thread-safe.
+ *
+ * <p>A connection counts as 12 KiB, or as 24 KiB on a TLS port.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 final class HeapShare {

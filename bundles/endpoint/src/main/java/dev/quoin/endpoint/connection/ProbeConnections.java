@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Admits a few client connections beyond the limit, so that a full member does not look dead. Such a connection may make one HTTP/1.1
  * request for a health page, and is closed as soon as it sends anything else. Thread-safe.
+ *
+ * <p>Up to 32 of them get 5 s each. Their descriptors come from the reserve of the metrics listeners.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 public final class ProbeConnections {

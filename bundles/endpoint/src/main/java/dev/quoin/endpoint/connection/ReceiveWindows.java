@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The flow-control windows of one HTTP/2 connection. While its requests wait for memory, all its streams get a narrow window, so
  * that a waiting request holds little. A request that is charged gets a window for all of it. Confined to the event loop.
+ *
+ * <p>The narrow window is 1 KiB.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the connection
 public final class ReceiveWindows {

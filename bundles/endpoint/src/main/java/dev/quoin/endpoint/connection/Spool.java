@@ -24,6 +24,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The event loops write and read the file themselves. It is never synced, so that usually only copies to and from the page cache,
  * and a queue for another thread would need the memory that is lacking. Thread-safe.
+ *
+ * <p>The spool is used for 30 s after such a stall, and whenever gRPC calls leave little memory even for waiting. The
+ * file is deleted as soon as it is empty, and {@code quoin_listener_spooled_bytes_total} counts its bytes. It takes at
+ * most 500 MiB, and at most a third of the free space above 256 MiB. On a tmpfs it takes at most the size of the memory
+ * budget. If it has no room, the waiting gRPC calls of a stalled connection are refused after 3 s, and a request that
+ * stays stalled times out.
  */
 public final class Spool {
     /** How often a waiting request asks {@link #isNeeded}. */

@@ -31,6 +31,10 @@ import org.slf4j.LoggerFactory;
  * Charges the gRPC streams of one connection to the memory budget, whichever service they call, and ends those whose
  * clients make no progress. It wraps grpc-java's frame listener, which limits neither the number of streams nor their
  * bytes or time. Confined to the connection's event loop.
+ *
+ * <p>nginx hides how fast a client reads. While memory is short, a client behind nginx must therefore read a large
+ * response at about 25 kB/s, or 300 kB/s while other responses wait. A slower one gets {@code INTERNAL}, after which
+ * etcd's Go client resumes its watch.
  */
 final class ChargedStreams extends Http2FrameListenerDecorator {
     static final int TICK_MILLIS = 1_000;

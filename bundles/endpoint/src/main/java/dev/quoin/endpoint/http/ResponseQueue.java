@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One response on its way out. It is handed to the transport in slices, as the client reads: Netty copies what it is given
  * into direct memory, and each slice that leaves shows that a slow client is still reading. Filled from any thread.
+ *
+ * <p>A slice has 64 KiB, or 16 KiB while memory is short.
  */
 final class ResponseQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
-/** Compares the DNS names of a peer's certificate with the address that it connects from, as etcd's {@code isHostInDNS}. */
+/**
+ * Compares the DNS names of a peer's certificate with the address that it connects from, as etcd's {@code isHostInDNS}.
+ *
+ * <p>The pattern {@code *.example.com} matches all reverse names that end in {@code .example.com}.
+ */
 final class HostNames {
     private HostNames() {}
 

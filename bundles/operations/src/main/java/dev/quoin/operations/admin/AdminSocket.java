@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * The Unix socket of {@code bin/quoin}, in the data directory. Any process that can open it has full control. A member
  * whose socket cannot be opened still serves. The socket is opened again if its file is deleted, or once another
  * process has given it up.
+ *
+ * <p>The socket needs no temporary directory, and the data directory's path may have any length. {@code bin/quoin}
+ * reaches it from any Linux container that mounts the directory and runs as the member's user. A deleted file is back
+ * within two seconds.
  */
 public final class AdminSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminSocket.class);

@@ -23,7 +23,13 @@ import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Installs, resolves and starts new bundles, and then persists them. After any failure none of them stays. */
+/**
+ * Installs, resolves and starts new bundles, and then persists them. After any failure none of them stays.
+ *
+ * <p>It refuses a fragment, and a bundle that is already installed, cannot be resolved, fails to start, fails on its
+ * first requests, has a component that fails, or requires a service that no bundle provides. If a component only waits
+ * for a configuration, or for a service that may still come, the install succeeds with a warning.
+ */
 public final class BundleInstall {
     private static final Logger LOG = LoggerFactory.getLogger(BundleInstall.class);
     private static final int FILES_MAX = 256;

@@ -14,7 +14,12 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** Uninstalls a bundle, unless another bundle depends on it, or the member cannot do without it. */
+/**
+ * Uninstalls a bundle, unless another bundle depends on it, or the member cannot do without it.
+ *
+ * <p>It refuses the engine in use, any engine while the member is not serving, and {@code auth}, {@code endpoint},
+ * {@code operations}, {@code peer} and {@code settings}.
+ */
 public final class BundleUninstall {
     /**
      * The member may need these although it is not bound to them now, or cannot be reached or managed without them.

@@ -30,6 +30,14 @@ import org.osgi.framework.wiring.FrameworkWiring;
  * a member that depends on it is stopped first and restarted afterwards. Otherwise, and for this bundle itself, the
  * launcher refreshes it together with its importers. If the new version fails the {@link UpdateCheck}, the previous one
  * is restored.
+ *
+ * <p>Meanwhile {@code Absence.replacing()} is true, so the APIs answer {@code UNAVAILABLE} or 503 instead of
+ * {@code UNIMPLEMENTED} or 404. If the process ends during an update, the command waits up to 60 s, and then reports
+ * that the member is not responding or has no record of the update.
+ *
+ * <p>With a class cache, bundles start on the JVM's class path. There the JVM does not enforce their imports, and the
+ * classes of the first version stay loaded after an update. An updated bundle and its importers get their own class
+ * loaders, which are collected after the next update.
  */
 public final class BundleUpdate {
 

@@ -20,6 +20,9 @@ import org.osgi.framework.Bundle;
  * The directory of updated jars, which the launcher prefers to the original ones. The update of a jar of the distribution
  * has that jar's hash in its {@linkplain UpdateNames name}, so it no longer applies after an upgrade of the distribution. The update of
  * a jar that was added by command has that jar's name.
+ *
+ * <p>The directory is in the data directory, because a distribution's jars are shared between members and loaded in
+ * place.
  */
 public final class Overrides {
     private static final String STAGED = ".new";

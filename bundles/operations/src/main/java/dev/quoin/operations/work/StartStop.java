@@ -23,7 +23,13 @@ import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts and stops bundles. */
+/**
+ * Starts and stops bundles.
+ *
+ * <p>After {@code quoin bundle stop} of {@code peer} or {@code auth}, the member waits for that bundle, also across
+ * updates of {@code server} and of this bundle, and even if an OSGi container's own command then uninstalls it. Only
+ * its start, or a restart of the process, ends that wait.
+ */
 public final class StartStop {
     private static final Logger LOG = LoggerFactory.getLogger(StartStop.class);
 

@@ -23,7 +23,21 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 
-/** Decides whether an update or an installation works. The launcher asks it too, after a refresh. */
+/**
+ * Decides whether an update or an installation works. The launcher asks it too, after a refresh.
+ *
+ * <p>An update or a revert fails if the bundle does not start, or breaks the imports of a stopped bundle. It fails if a
+ * component of the bundle, or of one that is refreshed with it, does not activate, or if {@link Regressions} finds that
+ * a component which worked is gone, disabled, or without its configuration or a service. It fails if a gRPC service
+ * cannot be bound, the ports do not open again, or the member does not serve within 30 s; a member that had no quorum
+ * only has to open its data.
+ *
+ * <p>A third party's bundle must also return from its start and stop within 30 s, and pass the {@link LocalTrial}. With
+ * a third party's provider of a core service, the member must find its data and not fail within half a second.
+ *
+ * <p>The checks do not load every class, so a jar that lacks one can pass them. A stopped bundle's components are not
+ * checked, so {@code quoin bundle stop}, {@code update} and {@code start} get an update past that check on purpose.
+ */
 public final class UpdateCheck implements BiFunction<Map<String, Object>, Supplier<String>, String> {
     private static final int SETTLING_SECONDS_MAX = 5;
     private static final int PORTS_SECONDS_MAX = 30;

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A token that is none of etcd's waits for the authenticators, unless they have accepted it recently.
  *
  * <p>While request filters are registered, a permitted request passes them first, and goes on from their threads.
+ *
+ * <p>A refused request writes no log entry. A watch stream confirms only its first denial after each change of users or
+ * roles with the leader. Its further denials rest on this member's own state, as in etcd.
  */
 public final class AuthorizationFilter implements AutoCloseable {
     private static final int VERIFICATIONS_WAITING_MAX = 10_000;

@@ -20,6 +20,13 @@ import org.slf4j.LoggerFactory;
  * The share of the heap that replicated state may take: the key index, leases, the v2 tree and its history, users, roles and
  * alarms. Deletions may exceed it by the tombstones in the index, so that a member can always get rid of what it
  * accepted. Apply never depends on it, since members with different heaps must not diverge. Any thread.
+ *
+ * <p>A member also starts on more state than the limit allows, if that fits. A deletion or a revocation needs a few
+ * MiB, and 24 bytes for each key.
+ *
+ * <p>If keys and leases take more than 40 % of the limit, the member drops its key index before it installs a snapshot
+ * from the leader. New reads wait for the new index, and a response that is still being read 2 s later fails with
+ * {@code UNAVAILABLE}.
  */
 public final class HeapLimit {
     private static final Logger LOG = LoggerFactory.getLogger(HeapLimit.class);

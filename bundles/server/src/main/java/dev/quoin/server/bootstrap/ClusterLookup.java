@@ -21,7 +21,12 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks a running cluster about itself before this member is part of it. Blocks; the member's own thread. */
+/**
+ * Asks a running cluster about itself before this member is part of it. Blocks; the member's own thread.
+ *
+ * <p>With {@code --initial-cluster-state=existing}, it asks the members until one has a member list that matches
+ * {@code --initial-cluster}. etcd gives up if the first list does not match, for example because that member lags.
+ */
 public final class ClusterLookup {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLookup.class);

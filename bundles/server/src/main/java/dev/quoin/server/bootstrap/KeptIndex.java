@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The file begins with a random ID, which is written to the store once the file is complete. A store that holds this ID
  * therefore descends from the state that was saved. A store that was restored, rebuilt or cut back to an earlier state lacks it.
+ *
+ * <p>A start with the saved index does not verify all records, so the background checksum scan then begins at once.
  */
 public final class KeptIndex implements MvccStores {
 

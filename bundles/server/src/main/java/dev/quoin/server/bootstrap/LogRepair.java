@@ -41,6 +41,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The content of lost entries is never guessed. To rule out a lost membership change, the configuration that the readable
  * entries give must equal the one in the backend.
+ *
+ * <p>A cluster elects a leader as long as a quorum runs and one running member has all lost entries. A Quoin leader
+ * resends them at once, and an etcd leader before 3.6 when it has noticed that the member was away.
+ *
+ * <p>If the WAL ends before the store, a single or forced voter keeps the store's data, unless it has v2 keys or the
+ * membership has changed in between. A member with the engine {@code memory}, or with a lost store, loads its
+ * checkpoint before the repair. It refuses to start if the damage lies between that checkpoint and its newest snapshot.
  */
 final class LogRepair {
 

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a member whose data is corrupt from serving and leading, also after a restart, until its backend has been replaced by
  * another member's. Any thread.
+ *
+ * <p>A fenced member still replicates and votes. It sends no snapshot, transfers leadership when it can, and campaigns
+ * only after four election time-outs without a leader.
  */
 public final class Fencing {
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The conditions of this member that a safeguard acts on, and whether the other voters are free of them. A safeguard asks before
  * it acts, because the right action depends on whether the cluster can do without this member. Any thread; nothing blocks.
+ *
+ * <p>A voter that does not answer within 1 s and two election time-outs counts as having the condition.
  */
 public final class Conditions {
 

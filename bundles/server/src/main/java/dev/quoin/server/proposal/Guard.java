@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this member can serve a request in its present state, and starts the log entries of its callers. Permissions
- * have been checked before, in the package {@code enforcement}. Alarms are not checked here: they refuse writes when entries
+ * have been checked before, in the package {@code access}. Alarms are not checked here: they refuse writes when entries
  * are applied, so that reads go on as in etcd.
  */
 public final class Guard {

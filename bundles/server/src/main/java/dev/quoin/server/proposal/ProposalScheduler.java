@@ -12,6 +12,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Decides when a pending request is handed to Raft: at once, or after a wait for a leader or for the apply thread to catch up.
+ *
+ * <p>While there is no leader, or leadership is being transferred, a write is held until its time-out.
  */
 final class ProposalScheduler {
     /** Most entries that may be committed but not applied before new requests have to wait; etcd refuses them at once. */

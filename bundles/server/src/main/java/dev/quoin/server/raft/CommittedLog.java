@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only entries that this run of the member has handed out for applying are supplied, so it has a checksum of each. Every member
  * keeps them, because any may be the next leader.
+ *
+ * <p>The cache has 8 MiB, and the checksums of older entries take at most 2 MiB. The unapplied end may take a sixth of
+ * the heap on a leader, beyond which large writes through followers wait. On a follower it may take 64 MiB or an eighth
+ * of the heap. Beyond that the follower takes no entries, and the leader resends them.
  */
 public final class CommittedLog {
 

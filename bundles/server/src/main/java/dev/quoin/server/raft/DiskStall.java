@@ -7,7 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Detects writes to the WAL that take most of an election time-out. */
+/**
+ * Detects writes to the WAL that take most of an election time-out.
+ *
+ * <p>A write has stalled when it takes an election time-out less two heartbeats. The metric
+ * {@code quoin_server_log_disk_stalled} is then 1.
+ */
 public final class DiskStall {
 
     /** For how many times the limit {@link #stalled} stays true, so that a series of slow writes reads as one stall. */

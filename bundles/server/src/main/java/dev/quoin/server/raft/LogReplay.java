@@ -16,6 +16,8 @@ import java.util.function.Predicate;
  * from the log in batches, so they are never on the heap together.
  *
  * <p>Raft starts with the snapshot's configuration. It must not run before the changes among these entries have been applied.
+ *
+ * <p>A start therefore needs no more heap than serving did, unless another bundle's WAL returns all entries at once.
  */
 public final class LogReplay {
 

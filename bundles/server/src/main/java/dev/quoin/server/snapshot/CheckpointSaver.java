@@ -9,7 +9,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces the older checkpoints by a new one, if the disk has room for it. */
+/**
+ * Replaces the older checkpoints by a new one, if the disk has room for it.
+ *
+ * <p>A checkpoint that fails, or for which the disk has no room, is skipped with a warning. While there is no room,
+ * {@code --max-wals} alone limits the WAL, except during a switch or a defragmentation, and the last checkpoint is
+ * deleted as soon as a WAL segment is purged. The engine {@code memory} always needs its checkpoints.
+ */
 record CheckpointSaver(
         Checkpoints checkpoints, CheckpointRule rule, Supplier<StateStore> store, LogWriter log, FreeSpace freeSpace) {
 

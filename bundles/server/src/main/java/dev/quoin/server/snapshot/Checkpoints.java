@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A checkpoint ends with its SHA-256, since bbolt has no checksum over data. Most checkpoints of earlier releases
  * have none, and neither has a {@link #link linked} one.
+ *
+ * <p>A checkpoint whose SHA-256 is wrong is renamed to {@code *.checkpoint.broken}, and counts as missing. The member
+ * refuses to start if that is the one of index 0.
  */
 public final class Checkpoints {
 

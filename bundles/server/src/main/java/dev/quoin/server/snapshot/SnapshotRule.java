@@ -2,7 +2,12 @@ package dev.quoin.server.snapshot;
 
 import dev.quoin.api.jvm.MemberJvm;
 
-/** Decides after how many bytes of log a snapshot is due, so that a start has little to replay. */
+/**
+ * Decides after how many bytes of log a snapshot is due, so that a start has little to replay.
+ *
+ * <p>The interval is a quarter of the database's size in use, but at least 8 MiB and four times the v2 store, and at
+ * most 32 MiB or a sixteenth of the heap. {@code --snapshot-count} may cause a snapshot sooner.
+ */
 public final class SnapshotRule {
 
     /** The longest interval: the same for every heap from 512 MiB on. */

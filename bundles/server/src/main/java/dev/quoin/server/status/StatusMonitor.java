@@ -20,7 +20,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps this member's problems up to date for its log, status and metrics, and collects reports for queries. Any thread. */
+/**
+ * Keeps this member's problems up to date for its log, status and metrics, and collects reports for queries. Any
+ * thread.
+ *
+ * <p>It asks the other members every 5 seconds, or every 30 while their answers stay the same and this member has no
+ * problem. It warns if this member lacks another one's authenticator, or a filter that is not idle, except during a
+ * rollout.
+ */
 public final class StatusMonitor implements AutoCloseable {
     static final long TICK_MILLIS = 500;
     static final long POLL_MILLIS = 5_000;

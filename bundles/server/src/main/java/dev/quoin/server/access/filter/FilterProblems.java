@@ -3,7 +3,13 @@ package dev.quoin.server.access.filter;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.server.access.filter.PluginBundles.Status;
 
-/** The texts for a filter that is absent or hangs. {@code /readyz} shows them without authentication, so they name no user. */
+/**
+ * The texts for a filter that is absent or hangs. {@code /readyz} shows them without authentication, so they name no
+ * user.
+ *
+ * <p>A filter that is {@code missing} or {@code hung} fails {@code /readyz} and {@code quoin status}. {@code /livez}
+ * and {@code /health} do not look at filters.
+ */
 final class FilterProblems {
     private FilterProblems() {}
 

@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Time is counted in ticks of a timer, so that a pause of the whole process makes no filter late. A late filter is not
  * interrupted: it may be reading the backend.
+ *
+ * <p>A request is refused if the filter takes more than a second, or keeps it waiting in the queue for three seconds. A
+ * user with four calls that have not returned is refused, and other users are still served. The filter is {@code hung}
+ * when such calls occupy all 16 threads, or four without authentication.
  */
 final class FilterRunner implements AutoCloseable {
     static final int USER_THREADS_MAX = 4;

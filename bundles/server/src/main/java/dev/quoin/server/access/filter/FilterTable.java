@@ -19,7 +19,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The filters that requests must pass: those that are registered, expected or required. Any thread. */
+/**
+ * The filters that requests must pass: those that are registered, expected or required. Any thread.
+ *
+ * <p>Requests wait for a filter while its bundle, or one that it depends on, is updated, refreshed or rolled back. They
+ * also wait while its component waits for a service or has failed, after a failed update has left its bundle stopped,
+ * and until an OSGi container has started the bundle.
+ *
+ * <p>Requests pass at once after {@code quoin bundle stop} or an uninstall, and after a running bundle has unregistered
+ * its filter. They pass after one second if a container's {@code stop} has removed the filter, or if its component is
+ * disabled or has lost its configuration. That delay keeps Karaf's {@code bundle:restart} from letting any request
+ * through.
+ *
+ * <p>Requests always wait for a filter that {@code --required-filters} names. The flag also covers what the member
+ * cannot see: a bundle that is not installed yet or does not resolve, and a filter that is no component and whose
+ * dependency a container updates. Until such a filter has run once, all v3 requests wait.
+ *
+ * <p>A filter for which requests wait has the state {@code missing} if it is required, or if no update by {@code quoin}
+ * is in progress.
+ */
 final class FilterTable extends PluginTracker<FilterRunner> {
     private static final Logger LOG = LoggerFactory.getLogger(FilterTable.class);
 

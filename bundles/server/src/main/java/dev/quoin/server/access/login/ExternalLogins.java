@@ -29,6 +29,16 @@ import org.slf4j.LoggerFactory;
  * <p>A bearer token stays the client's token after a login, and each member checks it for itself. It is never exchanged for one of
  * etcd's, which an etcd member would honour beyond its expiry. A name and password become a {@linkplain Sessions session}. The expiry,
  * the authenticator's presence, the user's existence and its root role are checked at each use.
+ *
+ * <p>An authenticator sees no correct etcd password, no simple token, and no JWT that has the claims {@code username}
+ * and {@code revision} and lacks {@code iss}. A user who also has a password therefore costs a bcrypt run at each
+ * login.
+ *
+ * <p>A login expires by the clock of the member that is called. Watch streams, {@code Observe}, and a waiting
+ * {@code Lock} or {@code Campaign} then end with {@code UNAVAILABLE}, and a keep-alive stream ends at its next renewal.
+ * A request that waits for a filter past the expiry is refused. Streams also end within a second when their user is
+ * deleted, and within about a minute when no authenticator accepts their bearer token any more. While an authenticator
+ * fails, starts or waits for a service, open watches go on until their login expires.
  */
 public final class ExternalLogins implements AutoCloseable {
     static final int WAITING_MAX = 10_000;

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * no user has: etcd and earlier releases apply it as a failed login. It changes no stored state on any member. Its {@code
  * simple_token} is {@code <SHA-256 of the token's first part> <expiry in milliseconds> <authenticator> <user>}, because etcd logs it.
  * Its {@code password}, which a failed login does not use, holds the grant's subject.
+ *
+ * <p>The token stops working on a member that restarts.
  */
 public final class Sessions {
     private static final String PREFIX = "quoin-";

@@ -18,7 +18,12 @@ import dev.quoin.server.proposal.ReadIndexes;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The Downgrade request: validates, enables or cancels a downgrade by one minor version. The leader carries it out. */
+/**
+ * The Downgrade request: validates, enables or cancels a downgrade by one minor version. The leader carries it out.
+ *
+ * <p>Enabling and canceling are answered, whereas with etcd 3.5 they take effect but time out. A target below 3.4 is
+ * refused, because etcd 3.4 cannot apply the entry.
+ */
 public final class Downgrades {
 
     /** The entry that enables a downgrade exists from cluster version 3.5 on. */

@@ -12,7 +12,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Revokes expired leases through the log, a bounded number at a time, once it is confirmed that this member leads. */
+/**
+ * Revokes expired leases through the log, a bounded number at a time, once it is confirmed that this member leads.
+ *
+ * <p>A revocation is never forwarded to another leader, or proposed again (etcd#15247), because that leader may have
+ * renewed the lease.
+ */
 public final class LeaseExpiry implements Runnable {
 
     /** As in etcd. */

@@ -22,6 +22,10 @@ import java.util.function.Supplier;
  * {@code /leases} and {@code /leases/internal}: the renewals and TTL queries that followers forward to the leader, in protobuf.
  * A Quoin follower sends its renewals as {@link RenewalBatches}. A lease is reported as missing only after this member has
  * applied its commit index.
+ *
+ * <p>{@code POST /leases/internal} without a body gets status 400, where etcd closes the connection. A member that is
+ * not the leader answers a TTL query with status 500, as etcd 3.6 does; etcd 3.4 reports an endless time. A protobuf
+ * field of the wrong type is ignored as unknown, where Go refuses the message.
  */
 public final class LeaseHandler {
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Renews leases on the leader. The client is answered only after a read index has confirmed that this member still led at the
  * renewal: a leader that was cut off or paused may not know of a successor, under which the lease may have expired. The answer
  * also waits for the entry that clears the lease's checkpoint, from which the next leader would start.
+ *
+ * <p>If a confirmation takes over a tenth of the TTL, the lease is renewed once more. A failed one counts in
+ * {@code etcd_server_read_indexes_failed_total}.
  */
 public final class Renewals {
 

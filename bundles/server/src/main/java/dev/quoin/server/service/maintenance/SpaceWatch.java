@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the free disk space and the replicated state's share of the heap. If either runs out, it raises NOSPACE unless the
  * other voters that have room form a quorum, and it disarms that alarm when the reason has passed. The timer's thread.
+ *
+ * <p>Reserved space counts as free, and another voter has room with 64 MiB free. If other files have filled the disk,
+ * the limit of 32 MiB is lower: the member first uses about half of the space that they left, but keeps 512 KiB free.
  */
 public final class SpaceWatch implements Runnable {
 
