@@ -1,4 +1,5 @@
 // The Access page: users, roles, and what a user may do with a key.
+// The check of a key also names the role that permits the access.
 import { session, v3 } from "./api.js";
 import { brief, END, fromText, parseKey, prefixEnd, range, rangeOf, show } from "./bytes.js";
 import {

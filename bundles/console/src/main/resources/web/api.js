@@ -1,4 +1,5 @@
 // Calls to the member: the JSON gateway, and the console's own routes.
+// They count against the user's rate limit. A call that the limit refuses is repeated after a wait, up to ten times.
 import { toArray } from "./bytes.js";
 import { failure, field, fill, h, input, muted } from "./dom.js";
 import { noAnswer, refusal } from "./failures.js";

@@ -1,4 +1,5 @@
 // The URL of a view is `#page?name=value`. Keys are written as `show` writes them.
+// Examples are `#keys?watch=yes&under=/app/` for a live watch, and `#leases?id=694d7a` for a lease.
 import { brief, show } from "./bytes.js";
 import { h } from "./dom.js";
 

@@ -1,4 +1,6 @@
 // Watches. A browser opens six connections to a host, so all ranges share one, and a hidden tab holds none.
+// A broken watch keeps trying, and resumes after the last change that it saw. If that revision is compacted, the tree
+// and the key are read again, and the live watch says that changes may be missing.
 import { LOGIN_NEEDED, own, sleep, stream } from "./api.js";
 import { bad, update } from "./dom.js";
 import { within } from "./routes.js";

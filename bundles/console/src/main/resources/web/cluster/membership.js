@@ -1,4 +1,6 @@
 // Moving the leader, and adding, promoting and removing members.
+// Before a change of members, the page explains the effect on the quorum, and asks for confirmation. A member is added
+// as a learner by default, and the page shows the flags to start it with.
 import { own, v3 } from "../api.js";
 import { hexId } from "../bytes.js";
 import { action, ask, bad, DANGER, field, form, good, h, input, plural, select } from "../dom.js";

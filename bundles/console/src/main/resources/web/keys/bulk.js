@@ -1,4 +1,7 @@
 // Deletes, exports and imports a prefix. The file has the form of `etcdctl get --prefix -w json`.
+// A deletion shows the count first, and is refused if keys were added meanwhile. An export has the keys that the user
+// may read, at one revision. An import first checks the whole file, in which every key must begin with the searched
+// prefix. It then writes 50 keys in each transaction, and says how far it got if it fails.
 import { v3 } from "../api.js";
 import { brief, decode, prefixEnd, range } from "../bytes.js";
 import { ask, bad, count, field, fill, good, h, muted, plural, progress, select, size } from "../dom.js";

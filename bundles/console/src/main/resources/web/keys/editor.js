@@ -1,4 +1,6 @@
 // Forms that write one key.
+// A new key with a TTL gets a lease of its own, an edit keeps the lease, and a copy has none. An edit asks before it
+// replaces JSON with something else. Binary values are edited in hex.
 import { v3 } from "../api.js";
 import { brief, decode, fromHex, fromText, parseKey, plainText, show, toHex } from "../bytes.js";
 import { action, ask, button, field, form, good, h, input, row } from "../dom.js";

@@ -1,4 +1,5 @@
 // The earlier versions of a key.
+// They go back to the key's creation or the last compaction. Restoring one writes its value as a new version.
 import { v3 } from "../api.js";
 import { decode } from "../bytes.js";
 import { action, folder, h, muted, paged, row } from "../dom.js";

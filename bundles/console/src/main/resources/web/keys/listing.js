@@ -1,4 +1,6 @@
 // Lists one level of the tree.
+// It makes two requests for each large folder, and the member counts the keys in each request's range. So with a
+// million keys, a level of many large folders can take seconds on a busy member.
 import { v3 } from "../api.js";
 import { decode, prefixEnd, range } from "../bytes.js";
 import { readableRanges } from "../permissions.js";

@@ -1,4 +1,6 @@
 // The v2 tree and its values.
+// It reads a directory whole, and edits or deletes existing keys. The v2 API has its own users, so the console acts as
+// v2's `guest`, or as the user that the client certificate names.
 import { send } from "../api.js";
 import { brief, fromText, show } from "../bytes.js";
 import { action, ask, button, DANGER, field, fill, folder, good, h, LINK, muted, paged, row } from "../dom.js";

@@ -1,4 +1,6 @@
 // Shows a value in the formats that fit it.
+// A value is hidden if its key has a word such as `secret`, `password` or `token`, or if it holds a private key or a
+// JSON field with such a name.
 import { button, fill, h, load, muted, row } from "../dom.js";
 import { formats } from "./formats.js";
 

@@ -1,4 +1,6 @@
 // Reads leases, as far as the user may.
+// Only a user who may read the keys of all leases may list them. Others see the leases of the keys that they may read,
+// which are found by reading at most 10,000 keys or 8 MiB.
 import { v3 } from "../api.js";
 import { decode } from "../bytes.js";
 import { mayReadSomewhere } from "../permissions.js";

@@ -1,4 +1,5 @@
 // Usage by prefix.
+// Measuring reads every current key and value below the prefix, about 2 MiB at a time, and does not count history.
 import { brief, decode, parseKey, show } from "../bytes.js";
 import {
   button,

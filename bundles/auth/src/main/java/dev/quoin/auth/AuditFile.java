@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * Appends audit records to a file, one JSON object a line, on a thread of its own. The file is reopened for each batch, so
  * it can be rotated by renaming. Requests never wait for it: records that do not fit the queue, or cannot be written, are
  * counted in a later line. A line that a failed write or a crash has left incomplete is ended before the next record.
+ *
+ * <p>The file is not synced. The record of a login through an authenticator has the etcd user, and
+ * {@code authenticator:CLASS} as its target. A JWT or a token of the cluster that was typed as the user name is
+ * recorded as {@code (a token)}.
  */
 class AuditFile implements AuditLog, AutoCloseable {
     static final int QUEUED_MAX = 20_000;

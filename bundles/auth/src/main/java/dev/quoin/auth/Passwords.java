@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>For each user, a keyed digest of the last correct password is kept in memory, so that a fleet of clients that reconnects
  * with one account costs one bcrypt run. A wrong password always costs a full run.
+ *
+ * <p>For a log entry of an etcd 3.4 member, which has the password in the clear, bcrypt runs while the entry is
+ * applied.
  */
 final class Passwords {
     private static final Logger LOG = LoggerFactory.getLogger(Passwords.class);

@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Waiting requests poll the member. A service event would reach them only after other bundles' listeners, which may
  * block.
+ *
+ * <p>gRPC calls, the JSON gateway, v2, {@code /debug/pprof} and third parties' routes wait until their deadline, or
+ * until the client disconnects. They count against the memory budget, and get {@code UNAVAILABLE} or status 503 beyond
+ * it. {@code /version} answers as soon as the store is open, {@code /metrics} answers as usual, and {@code /health} and
+ * the console say what the member waits for.
  */
 public final class ReadinessGate {
     /** The error for a request that does not fit the memory budget while the gate is closed. */

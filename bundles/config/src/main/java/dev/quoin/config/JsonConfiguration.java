@@ -16,6 +16,8 @@ import org.apache.felix.cm.json.io.Configurations;
 /**
  * One configuration in the JSON of the OSGi Configurator.
  *
+ * <p>A configuration with the property {@code felix.fileinstall.filename} is refused.
+ *
  * @param force whether it replaces a configuration that was made locally
  */
 record JsonConfiguration(String text, Map<String, Object> properties, boolean force) {

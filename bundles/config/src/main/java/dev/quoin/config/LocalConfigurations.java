@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
  * Writes the cluster's configurations to Config Admin, each with the digest of its properties in a private property. A
  * configuration is the cluster's while that digest is right. Any other is local: it is never deleted, and replaced only by force.
  * Not even force replaces a deployed one.
+ *
+ * <p>So a configuration is local if it comes from the framework itself, if somebody has edited it there, or if Karaf
+ * has saved it to a file, even with the cluster's values. A local change after a forced value stays until the key has
+ * another value.
  */
 final class LocalConfigurations implements ConfigurationListener {
     static final String MARK = ".quoin.config";

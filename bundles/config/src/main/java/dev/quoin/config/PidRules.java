@@ -6,7 +6,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which PIDs the cluster may set. */
+/**
+ * Which PIDs the cluster may set.
+ *
+ * <p>A PID may be that of a nested class, or a targeted one. A PID that is denied, or that a deployment configures, is
+ * left alone with all its targets, even if its value is forced.
+ */
 final class PidRules {
     private static final int LENGTH_MAX = 200;
     private static final String NAME = "[\\p{L}\\p{N}_$-]+(\\.[\\p{L}\\p{N}_$-]+)*";

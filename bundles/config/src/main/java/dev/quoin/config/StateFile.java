@@ -17,7 +17,13 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a framework keeps over a restart: a properties file, replaced atomically. A name is a section's tag and a whole key. */
+/**
+ * What a framework keeps over a restart: a properties file, replaced atomically. A name is a section's tag and a whole
+ * key.
+ *
+ * <p>It is in the data directory of {@code bin/etcd} or in {@code quoin.data.dir}, and otherwise in the bundle's data
+ * area.
+ */
 final class StateFile {
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
 

@@ -20,7 +20,11 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** HTTP requests to the members' advertised client URLs. Over TLS, this member presents its certificate. */
+/**
+ * HTTP requests to the members' advertised client URLs. Over TLS, this member presents its certificate.
+ *
+ * <p>It trusts {@code --trusted-ca-file}, or without that flag the system's CAs.
+ */
 final class MemberCalls implements AutoCloseable {
 
     private static final int BODY_BYTES_MAX = 4 << 20;

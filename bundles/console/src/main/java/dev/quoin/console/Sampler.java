@@ -13,7 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Fills the history from the handler of {@code /metrics}, which it calls in the process. It has a thread while it runs. */
+/**
+ * Fills the history from the handler of {@code /metrics}, which it calls in the process. It has a thread while it runs.
+ *
+ * <p>Its samples count as scrapes. The charts' p99 is interpolated within a bucket, as Prometheus does.
+ */
 final class Sampler {
 
     private static final HttpRequest REQUEST =

@@ -13,7 +13,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The protocol common to v2 and v3 discovery: the first {@code size} members to register form the cluster. */
+/**
+ * The protocol common to v2 and v3 discovery: the first {@code size} members to register form the cluster.
+ *
+ * <p>While a member waits for the others to register, it logs the peers that it has found.
+ */
 final class Rendezvous {
     private static final Logger LOG = LoggerFactory.getLogger(Rendezvous.class);
     private static final long BACKOFF_MILLIS_MIN = 500;

@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Allocates the blocks of a {@link Reservation}. The JDK has no fallocate(2), so this runs util-linux's {@code fallocate},
  * which writes no data. If that program is missing or fails, it writes zeros slowly.
+ *
+ * <p>Without {@code /usr/bin/fallocate}, the zeros take at least 20 seconds, and on Btrfs nothing is reserved.
+ * Reserving works only on ext4, XFS, F2FS, Btrfs, overlayfs and tmpfs, and not on Windows.
  */
 final class BlockAllocator {
 

@@ -18,6 +18,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The reservations of one {@link LocalDisk}, one for each open file at most. Other processes cannot use reserved space, but
  * the member can: it is released piece by piece when the member's own writes need it. Thread-safe.
+ *
+ * <p>A write that has failed on a full disk is repeated after a release, but a sync never is. The store cannot use the
+ * released blocks if {@code --wal-dir} is on another file system. Nor can it if a process of root has filled the blocks
+ * that ext4 keeps for root, unless the member runs as root.
  */
 final class ReservedSpace {
 

@@ -16,7 +16,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses what would exceed a limit. Any thread. */
+/**
+ * Refuses what would exceed a limit. Any thread.
+ *
+ * <p>A transaction counts with the puts of its larger branch, nested ones included. Its deletes free space only for
+ * later requests.
+ *
+ * <p>A write is checked against what this member has applied, so a prefix can overshoot by the writes that are under
+ * way. With N concurrent writers on one member, those are at most N - 1 requests. With several members, the writes that
+ * this one has not applied yet come on top.
+ */
 final class LimitsFilter implements RequestFilter {
     /** The size of a key before the request; zero if it does not exist. */
     interface KeySizes {

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The size of one prefix: counted once, and then kept by a watcher. Whenever the watcher cannot tell a change, the prefix is
  * counted again, and the last size stands meanwhile. {@link #size} is for any thread, the rest for one.
+ *
+ * <p>A prefix is counted when its limit is set, when the member or the bundle starts, and after a snapshot or a
+ * compaction has overtaken the watcher. The first count begins at zero. A prefix can overshoot by what is written
+ * during a count, and a change of more than 4 MiB in one revision is also counted with a delay.
  */
 final class PrefixUsage implements AutoCloseable {
     /** Without a watcher, counting takes at most one part in so many of the time. */

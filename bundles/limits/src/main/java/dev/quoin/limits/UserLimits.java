@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rates and watchers of users. It refuses only what a user chose to send; what a client does by itself after an outage is
  * deferred. Any thread.
+ *
+ * <p>Watchers are created at the user's rate, which they do not share with other requests. Those that exist when a
+ * limit is set count, and stay open. A watcher that resumes is admitted up to twice the limit. Beyond that its stream
+ * ends with {@code UNAVAILABLE} after 10 s, and the client resumes it again.
  */
 final class UserLimits {
     /** After a start or an update, requests that have queued up in the member or in its clients arrive within this time. */

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides by the claims of a verified token whether it is meant for this cluster, and which user it gets.
  *
+ * <p>If the name claim is {@code email}, a token whose {@code email_verified} or {@code xms_edov} is false is declined.
+ * The required claims {@code scope} and {@code scp} count as arrays.
+ *
  * @param trustedAudiences the further audiences that a token may have; if there are none, it may have any
  * @param required claims, each with a value that it must have
  * @param groups groups with their users, in order of precedence; if there are none, the name claim gives the user

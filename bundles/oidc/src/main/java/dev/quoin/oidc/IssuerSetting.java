@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A value is judged by its text, the files that it names, and the discovery documents that arrive within a few seconds. An issuer
  * that fails or hangs does not make it unusable, since all members depend on the issuer.
+ *
+ * <p>A value is unusable if it is malformed, if its {@code ca-file} or {@code token-file} is unusable, or if the
+ * discovery document names another issuer or a {@code jwks_uri} without TLS. The previous value then stays until the
+ * files or the document are corrected, or until the process or the bundle restarts. The wait for a new issuer's first
+ * answer is five seconds.
  */
 final class IssuerSetting implements StatusSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerSetting.class);

@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Nimbus's caching sources fetch on the caller's thread, so one issuer that hangs would occupy the threads that all issuers share.
  * Here a caller waits only for an unknown key, briefly, and not for an issuer whose last fetch failed.
+ *
+ * <p>Tokens with unknown key IDs cause at most one fetch in five seconds. A failed fetch is repeated after five
+ * seconds, and that delay doubles up to a minute. Meanwhile a token that none of the last keys fits gets
+ * {@code UNAVAILABLE}, and {@code quoin_oidc_key_fetch_failures_total} counts the attempts by issuer.
  */
 final class KeyCache implements JWKSource<SecurityContext> {
     static final long REFRESH_NANOS = MINUTES.toNanos(5);

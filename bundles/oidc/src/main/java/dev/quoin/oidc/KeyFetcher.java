@@ -32,7 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches an issuer's JWKS, by OpenID Connect Discovery 1.0 §4. It reads the CA file and the token file each time. Blocks. */
+/**
+ * Fetches an issuer's JWKS, by OpenID Connect Discovery 1.0 §4. It reads the CA file and the token file each time.
+ * Blocks.
+ *
+ * <p>The token is sent with the requests for both the discovery document and the keys. A request fails after ten
+ * seconds without progress, or when its body takes over a minute or exceeds 1 MiB.
+ *
+ * <p>A key that cannot be read, an RSA key of fewer than 2,048 bits, and a key for encryption only are skipped. A key
+ * is for encryption only if its {@code use} is {@code enc}, or if its {@code key_ops} lists operations, but neither
+ * {@code verify} nor {@code sign}.
+ */
 final class KeyFetcher implements Callable<JWKSet> {
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 

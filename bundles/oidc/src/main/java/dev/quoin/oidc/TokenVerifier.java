@@ -23,7 +23,13 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
-/** Checks the signature, type and times of one issuer's tokens, and applies the first rules that accept them. Any thread. */
+/**
+ * Checks the signature, type and times of one issuer's tokens, and applies the first rules that accept them. Any
+ * thread.
+ *
+ * <p>A token needs {@code exp}, and a signature by RS256, PS256 or ES256, each also with 384 and 512 bits. {@code nbf}
+ * may be a minute ahead. Logout tokens are declined.
+ */
 final class TokenVerifier {
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
     private static final Pattern TYPE = Pattern.compile("(?i)(application/)?(at\\+)?jwt");

@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the headers of a peer's request: the versions first, then the cluster ID, as etcd does. */
+/**
+ * Checks the headers of a peer's request: the versions first, then the cluster ID, as etcd does.
+ *
+ * <p>A malformed version header gets status 412, where etcd drops the connection.
+ */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
     /** The version assumed if the header is missing. */

@@ -18,7 +18,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Opens transports that share one set of threads, which start on first use. Thread-safe. */
+/**
+ * Opens transports that share one set of threads, which start on first use. Thread-safe.
+ *
+ * <p>The first TLS connections wait up to 10 s for {@code PeerTls}, because a container may start the bundle
+ * {@code endpoint} later.
+ */
 final class HttpTransports implements PeerTransports, AutoCloseable {
     /** In a container the member may start before the endpoint, which provides TLS. */
     private static final int FIRST_TLS_SECONDS_MAX = 10;

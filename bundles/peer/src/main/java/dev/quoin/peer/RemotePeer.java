@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The connections to another member: two streams in each direction, and a {@link Pipeline} for use while a stream is
  * down. Thread-safe and non-blocking.
+ *
+ * <p>An append that repeats the last one in a stream's queue, or any in the pipeline's, is left out, so that a leader's
+ * probes do not pile up on a slow link.
  */
 final class RemotePeer {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePeer.class);

@@ -7,6 +7,8 @@ import java.util.Set;
 /**
  * Limits the snapshots that are sent at the same time. Each holds a maintenance thread and a pinned state of the store for as long
  * as its client takes. Any thread.
+ *
+ * <p>Two clients are served at a time, and further ones wait.
  */
 final class SnapshotSlots {
     /** Half of the member's maintenance threads. */

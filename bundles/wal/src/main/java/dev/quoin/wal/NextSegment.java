@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * {@link #close}. {@code 0.tmp} and {@code 1.tmp} alternate, so that a name is free before its file is renamed.
  *
  * <p>On a disk that reserves space the file exists from {@link #reserve} on, and preparing only writes its zeros.
+ *
+ * <p>The log asks for it once the current segment is half full.
  */
 final class NextSegment implements AutoCloseable {
 

@@ -19,6 +19,8 @@ import java.nio.ByteOrder;
  *
  * <p>It syncs by itself where a save is so long that more than {@link #UNSYNCED_BYTES_MAX} would wait for a sync: what one that
  * fails may lose is at the file's end, and not more than that.
+ *
+ * <p>The buffer has 64 KiB to 1 MiB. Zeros are written 256 KiB ahead, unless saves average more than 32 KiB.
  */
 final class SegmentWriter {
 

@@ -7,6 +7,9 @@ import org.h2.mvstore.MVStore;
 /**
  * Makes room in the file: rewrites chunks of which little is live, a bounded number of bytes at a time, between two
  * batches. The writer's thread.
+ *
+ * <p>It rewrites chunks that are less than 80 % live, 4 to 16 MiB at a time, and pauses while a snapshot pins the
+ * chunks that it rewrote last. The file shrinks only at its end; a defragmentation frees the rest.
  */
 final class Housekeeping {
 

@@ -18,7 +18,13 @@ import org.rocksdb.util.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads RocksDB's native library from this bundle, once for each class loader. It is thread-safe. */
+/**
+ * Loads RocksDB's native library from this bundle, once for each class loader. It is thread-safe.
+ *
+ * <p>The library is unpacked into {@code TMPDIR} or Java's temporary directory, loaded, and deleted. If that directory
+ * is read-only or mounted {@code noexec}, the store's directory is used. The JVM never unloads the library, so each
+ * update of the bundle leaves the previous one, of about 16 MiB, and its class loader in memory until the process ends.
+ */
 final class NativeLibrary {
 
     private static final Logger log = LoggerFactory.getLogger(NativeLibrary.class);

@@ -10,7 +10,13 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compacts the database after a large deletion. RocksDB itself frees that space only when further writes arrive. */
+/**
+ * Compacts the database after a large deletion. RocksDB itself frees that space only when further writes arrive.
+ *
+ * <p>It does so if the files exceed 1.5 times the records by 16 MiB, and on a nearly full disk takes one file at a
+ * time. Records are deleted one by one, because live revisions lie between them, and RocksDB's
+ * {@code DeleteFilesInRange} ignores snapshots.
+ */
 final class Reclaimer {
 
     private static final Logger log = LoggerFactory.getLogger(Reclaimer.class);

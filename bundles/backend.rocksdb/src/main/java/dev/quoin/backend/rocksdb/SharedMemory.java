@@ -8,7 +8,12 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Priority;
 import org.rocksdb.WriteBufferManager;
 
-/** The native memory of all open stores, so that the second store of a defragmentation needs no more. It is thread-safe. */
+/**
+ * The native memory of all open stores, so that the second store of a defragmentation needs no more. It is thread-safe.
+ *
+ * <p>It is one block cache, which also holds the indexes and is charged for the memtables. It takes an eighth of the
+ * heap's size outside the heap, from 16 to 128 MiB. Heavy writes add up to three batches of 8 MiB.
+ */
 final class SharedMemory {
 
     /** {@code lib/size-memory.sh} leaves this much beside the heap. */

@@ -22,6 +22,9 @@ import java.util.stream.LongStream;
  * named by the first seven bytes of the path to a node, which for revisions makes groups of 256. One revision may have
  * millions of changes, so these form groups of 256 too. A path stays the same for as long as its node lives, and a dead node stays
  * dead. One thread at a time may use this class.
+ *
+ * <p>That takes 8 bytes for each such group in a file. The first cleaning after a start reads all live nodes once,
+ * while commits go on.
  */
 final class LiveRecords {
 

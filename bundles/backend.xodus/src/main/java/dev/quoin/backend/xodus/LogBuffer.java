@@ -8,6 +8,8 @@ import jetbrains.exodus.ExodusException;
  *
  * <p>Xodus writes the values of a batch in descending order of their keys, so this class reads ahead in both directions.
  * Committed bytes never change, so the buffer stays valid from one snapshot to the next.
+ *
+ * <p>A read has at most 64 KiB.
  */
 final class LogBuffer {
 

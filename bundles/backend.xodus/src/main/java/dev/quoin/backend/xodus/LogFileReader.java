@@ -21,6 +21,9 @@ import jetbrains.exodus.log.LogUtil;
  * Reads Xodus's files, each through one descriptor. A file stays open until it is removed, or until the limit on open files needs its
  * descriptor for another. etcd serves on when the mode or owner of its open database changes; Xodus's own reader opens a file again
  * for each concurrent read. No interrupt reaches these calls. Any thread.
+ *
+ * <p>The file that was opened first is closed first. A store with more files than its share of descriptors opens them
+ * again as it reads them, which is slower.
  */
 class LogFileReader implements DataReader {
 

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Xodus hands over one page at a time, and a system call for each would take most of the time of a large batch. So the pages of a
  * commit are gathered, and written at the latest with its last one: Xodus learns of a failure before it publishes the commit.
+ *
+ * <p>It writes 64 KiB at a time. Xodus's own writer is never loaded, so the JVM needs no {@code --add-opens}.
  */
 class LogFileWriter extends AbstractDataWriter {
 

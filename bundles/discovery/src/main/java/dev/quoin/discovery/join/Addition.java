@@ -33,7 +33,16 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds a member without data as a learner, by carrying out the steps of the {@link AdmissionPlanner} through etcd's client API. */
+/**
+ * Adds a member without data as a learner, by carrying out the steps of the {@link AdmissionPlanner} through etcd's
+ * client API.
+ *
+ * <p>Members that join at once do so one after the other, since a cluster has one learner by default. They remove a
+ * learner of {@code --join} that has been silent for 30 s, but never one that was added by hand. While a voter is down,
+ * a new member is promoted only if the others would be a quorum without it; at level 3.4 it is added only while all are
+ * up. A member that cannot reach the others' peer URLs has replaced nobody, and removes its own learner before it
+ * exits.
+ */
 public final class Addition {
 
     /** The check of the peers also fails while they have not applied the latest change. */

@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Marks a learner as added by {@code --join}, so that another joining member may remove it if it is abandoned. etcd's member list has no room
  * for such a mark. It is a lease without keys, whose ID follows from the peer URLs, because that changes no revision and reaches no watcher.
+ *
+ * <p>The lease lasts until the learner's promotion. If a joining member crashes, its next start continues the join,
+ * also at another address.
  */
 record JoinLease(ClusterCalls calls, String endpoint, List<String> peerUrls) {
     private static final Logger LOG = LoggerFactory.getLogger(JoinLease.class);

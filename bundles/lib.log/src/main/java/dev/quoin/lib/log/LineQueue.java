@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lines on their way to a pipe, a socket or a terminal, whose reader can stop. A thread writes them, and ends when there is
  * nothing to do. Lines that do not fit are dropped, and a line in their place gives their number. Thread-safe.
+ *
+ * <p>A descriptor with {@code O_NONBLOCK} is waited for like any other. In a framework no caller waits for the queue,
+ * and stopping the bundle drains it, unless a write hangs for a second or the queue takes more than five. The launcher
+ * and the tools wait for each line, unless a write has hung for a second.
  */
 final class LineQueue {
     /** A line is accepted while fewer bytes than this are waiting. */

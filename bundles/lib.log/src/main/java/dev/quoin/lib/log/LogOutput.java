@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The places that lines go to. A regular file gets each line in one write call, so that lines of two processes do not mix, and
  * has the line when {@link #write} returns. Any other output has a reader that can stop, and so gets its lines through a {@link LineQueue}.
+ *
+ * <p>The output {@code systemd/journal} writes to standard error, and adds priorities only in a systemd service.
  */
 final class LogOutput implements AutoCloseable {
     private static final String DISCARD = "/dev/null";

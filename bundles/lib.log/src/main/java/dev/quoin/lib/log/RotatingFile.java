@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The launcher and the framework each have an instance for the same file, in different class loaders. They lock on an
  * interned string, the one kind of object that both can find, and check before each line that the path is still their file.
+ *
+ * <p>The log's directory is created, and new files can be read only by their owner.
  */
 final class RotatingFile extends OutputStream {
 

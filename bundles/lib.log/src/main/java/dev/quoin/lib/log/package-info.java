@@ -1,8 +1,8 @@
 /**
  * The slf4j provider that writes etcd's log.
  *
- * <p>One event is one line, written before the call returns: there is no queue to bound and nothing to flush at exit.
- * What is bounded is the rate: of lines with the same level and message, the first {@value
+ * <p>One event is one line. A regular file has it before the call returns, and any other output gets it from a queue.
+ * The rate is bounded too: of lines with the same level and message, the first {@value
  * dev.quoin.lib.log.Sampler#FIRST} of a second are written and then one in {@value
  * dev.quoin.lib.log.Sampler#THEREAFTER}, as etcd's logger does.
  *

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A read that fails is repeated for fewer revisions. If a single revision cannot be read twice in a row, only the watchers
  * that need that revision next are canceled.
+ *
+ * <p>Such a watcher is canceled even if the unreadable record is of another key. It first gets the events before that
+ * revision, and its {@code compact_revision} is the next one. If only an event's previous value is unreadable, the
+ * event is sent without {@code prev_kv}, as in etcd.
  */
 final class CatchUp {
 

@@ -12,6 +12,11 @@ import java.util.function.LongSupplier;
  * then. A client that does not read must not keep an operator from freeing space, so the wait for clients is short.
  *
  * <p>The hub's lock guards this class.
+ *
+ * <p>A watcher that is behind delays a compaction until 60 s after it fell behind, or was created. One with a full
+ * stream delays it for 3 s, and for as long as other such watchers are served at least every 3 s. One that fills its
+ * stream again while it catches up delays it until the stream has been full for 3 s in all; each revision above 4 MiB
+ * restarts that count.
  */
 final class CompactionDelay {
     /** A watcher delays compactions for at most this long after it fell behind. */

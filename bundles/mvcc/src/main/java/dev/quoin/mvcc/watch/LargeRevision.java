@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * One pass over a revision whose events do not fit into memory as objects, such as the deletion of a large prefix. What each
  * watcher wants of it is encoded as it is read. Where all of that together exceeds the limit, batches are put off to
  * another pass; one that exceeds it alone is left to {@link CompressedEvents}. Used by one thread.
+ *
+ * <p>The apply thread builds no events for a revision above 4 MiB. The limit of a pass is a twelfth of the heap.
  */
 final class LargeRevision {
     private static final Threshold PASS_BYTES_MAX =

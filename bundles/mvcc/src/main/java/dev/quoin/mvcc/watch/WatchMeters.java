@@ -3,7 +3,11 @@ package dev.quoin.mvcc.watch;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 
-/** The watchers' metrics, under etcd's names. Written under the hub's lock, and read on any thread. */
+/**
+ * The watchers' metrics, under etcd's names. Written under the hub's lock, and read on any thread.
+ *
+ * <p>{@code etcd_debugging_mvcc_slow_watcher_total} counts the watchers that are behind.
+ */
 final class WatchMeters {
 
     private final Counter events;

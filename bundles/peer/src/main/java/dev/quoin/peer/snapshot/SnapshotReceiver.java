@@ -29,7 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Receives one {@code POST /raft/snapshot}. Called on one event loop; a worker reads the body. */
+/**
+ * Receives one {@code POST /raft/snapshot}. Called on one event loop; a worker reads the body.
+ *
+ * <p>An incomplete snapshot leaves no file.
+ */
 public final class SnapshotReceiver implements HttpUpload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);

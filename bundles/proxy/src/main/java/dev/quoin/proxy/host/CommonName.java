@@ -5,7 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
-/** The common name of a proxy's own certificate, which a member may take for a user. */
+/**
+ * The common name of a proxy's own certificate, which a member may take for a user.
+ *
+ * <p>The gRPC proxy does not start with such a name. If a rotation brings one, it logs a warning and keeps its previous
+ * certificate. The v2 proxy only warns, because it adds {@code X-Forwarded-For}, by which a Quoin member ignores the
+ * name. An etcd member with authentication does not ignore it, so in front of etcd the name must be no user's.
+ */
 public final class CommonName {
     private static final Pattern IN_SUBJECT =
             Pattern.compile("(?:^|(?<!\\\\)(?:\\\\\\\\)*[,+])CN=((?:\\\\.|[^,+\\\\])+)");

@@ -12,7 +12,11 @@ import dev.quoin.proxy.http.HttpBackends;
 import java.util.List;
 import java.util.Map;
 
-/** Answers what the proxy answers itself, and forwards the rest. */
+/**
+ * Answers what the proxy answers itself, and forwards the rest.
+ *
+ * <p>A request waits for the memory budget, and gets status 429 if there is no room even to wait.
+ */
 final class ReverseProxy implements HttpHandler {
     private static final String CONFIG_PATH = "/v2/config/local/proxy";
     /** The connection to the member, which a waiting client keeps for itself. The endpoint has charged the request. */

@@ -6,7 +6,12 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import java.util.Set;
 
-/** Describes what a request concerns, for the audit log. Only listed fields appear, so values and secrets never do. */
+/**
+ * Describes what a request concerns, for the audit log. Only listed fields appear, so values and secrets never do.
+ *
+ * <p>A client that has nothing else to read checks a member by counting the key {@code health}. The member neither
+ * records nor counts the denial of that read, unless its token is invalid.
+ */
 final class AuditTargets {
     /** The audit log cuts longer text; this bounds the work for a huge request. */
     private static final int CHARS_MAX = 1_100;

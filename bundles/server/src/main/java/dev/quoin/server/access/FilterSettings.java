@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A role is the switch because only root can add one, through any member and whichever bundles run. Adding it raises the auth
  * revision, so a write that was admitted before is refused if it is applied afterwards.
+ *
+ * <p>The rule holds whichever filters run. Once the member has applied a key there, only root can delete a range that
+ * includes the prefix.
  */
 public record FilterSettings(Supplier<MvccStore> store) {
     private static final ByteString PREFIX = ByteString.copyFromUtf8(RequestFilter.SETTINGS_PREFIX);

@@ -12,6 +12,11 @@ import java.util.Optional;
 /**
  * The part of the {@link Planner} that keeps a member's recorded peer URLs current (D14). The member proposes the change itself, over the
  * connections that it has opened, so it needs no credentials, and the leader may be etcd.
+ *
+ * <p>A member with {@code --join} leaves its recorded URL alone for as long as that still leads to it. Before it
+ * records a new one, it has another member connect to that URL, unless all others are etcd or a release before 1.4.0.
+ * If the same member still runs at the former URL, the new process exits, or with {@code --join-replace} sets its data
+ * aside and waits.
  */
 final class Addresses {
     private Addresses() {}

@@ -26,6 +26,11 @@ import org.slf4j.LoggerFactory;
  * Decides whether this member may run with a replicated state, whether that comes from its directory, from a leader's snapshot
  * or from a leader's entries. It refuses a cluster version above the member's level, enabled authentication without the auth
  * bundle, and v2 data that {@code --v2-deprecation} disallows. Any thread.
+ *
+ * <p>For v2 data, a member whose cluster is already at 3.6 only warns. As in etcd, the check misses top-level keys and
+ * directories whose names begin with an underscore. A member that has refused a snapshot for its v2 data stops, and can
+ * start again once the cluster's v2 data is deleted. If v2 data arrives in entries while the member serves, it keeps
+ * serving. As leader it then logs a warning, and does not raise the cluster version to 3.6.
  */
 public final class StateChecks implements SnapshotChecks {
 

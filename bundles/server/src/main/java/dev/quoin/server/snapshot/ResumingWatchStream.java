@@ -22,6 +22,8 @@ import java.util.function.Supplier;
  *
  * <p>Lock order: this object, then the store. The listener is called with the store's lock held, and so takes no lock
  * here.
+ *
+ * <p>A watcher whose revisions are missing in the snapshot is canceled as compacted.
  */
 final class ResumingWatchStream implements WatchStream {
 

@@ -12,6 +12,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Decides who may make a v2 request. Users and roles are read again for each one, so a change takes effect at once. If
  * they cannot be read the future fails, and the request with it.
+ *
+ * <p>The role {@code root} may do everything, and {@code /v2/auth} needs that role. Permissions are checked on the
+ * percent-decoded path, after a path with {@code ..} or {@code //} has been redirected to its clean form. A client
+ * certificate identifies only a request that has no credentials.
  */
 public final class AccessControl {
 

@@ -9,7 +9,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A few threads, started on demand, with a bounded queue. */
+/**
+ * A few threads, started on demand, with a bounded queue.
+ *
+ * <p>The pools of password checks and of {@code /v2/auth} each let 1,000 requests wait. Further ones get status 503.
+ */
 final class BoundedPool implements AutoCloseable {
 
     private static final long IDLE_SECONDS = 30;

@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The clients that wait for a change. Each holds a connection and some memory, and no thread. Any thread. */
+/**
+ * The clients that wait for a change. Each holds a connection and some memory, and no thread. Any thread.
+ *
+ * <p>Each takes 7 KiB in all. Its wait ends with an empty body when the member stops or installs a snapshot, and
+ * etcd's clients then repeat the request with the same {@code waitIndex}.
+ */
 final class Waiters implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Waiters.class);

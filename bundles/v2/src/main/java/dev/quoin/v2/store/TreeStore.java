@@ -16,7 +16,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The member's v2 tree, with its quota, which applies before a write is proposed. The member guards its heap itself. */
+/**
+ * The member's v2 tree, with its quota, which applies before a write is proposed. The member guards its heap itself.
+ *
+ * <p>The quota is for the tree as JSON: values with their escapes, and 200 bytes plus twice the path for each node.
+ * Refreshes and values that do not grow always pass. Writes through etcd members are not limited, and a larger tree
+ * from etcd still loads if the heap holds it.
+ */
 public final class TreeStore implements KeyStore {
 
     /** Names in a path. Every node holds its whole path, so memory grows with the square of the depth. */

@@ -17,6 +17,8 @@ import java.util.function.BiConsumer;
 /**
  * Reads the values of a large listing in batches, at the listing's revision. The memory for one batch is taken in advance, so a
  * listing that has begun waits for no other.
+ *
+ * <p>A listing is large above 1 MiB. Its connection is closed if the revision is compacted meanwhile.
  */
 final class ListedValues implements KeyStore.Values {
     /** A value is there as bytes, as text, in the encoder's buffer and as a piece of the response. */

@@ -10,6 +10,11 @@ import io.grpc.Status;
 /**
  * Moves pieces from the member to the connection: waits for memory, asks for one piece, writes it, and waits until
  * the connection has taken it. On the call's event loop, but for the methods of {@link Reply}.
+ *
+ * <p>A response above 4 MiB, or a sixteenth of the budget, is sent in this way, up to 2 GiB. A range that is sorted,
+ * filtered or {@code keys_only} is read twice for that, and is therefore built whole up to 32 MiB. A Go client reports
+ * any failure between two pieces as {@code unexpected EOF}. Its {@code Range} is therefore reset if the member becomes
+ * unavailable, and etcd's client then repeats the call.
  */
 final class PieceFlow<T> implements Reply<T> {
     /** Bytes that may wait in the transport when the next piece is asked for. */

@@ -8,7 +8,12 @@ import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.v3.call.EventLoop;
 import org.jspecify.annotations.Nullable;
 
-/** What one watch stream holds of the memory budget: its watchers, and the events that the endpoint does not have yet. */
+/**
+ * What one watch stream holds of the memory budget: its watchers, and the events that the endpoint does not have yet.
+ *
+ * <p>Prompt and slow clients are in different classes of the budget. A batch that is refused is read from the store
+ * again, once the stream has reserved the memory for it.
+ */
 final class StreamMemory {
     /** Heap that a watcher takes in the stream and in the store's index, excluding its keys. */
     private static final int WATCHER_BYTES = 400;

@@ -19,6 +19,8 @@ import io.grpc.Status;
  * fit. The charge ends when the response has been handed on: the endpoint then charges it until the client has read it.
  *
  * <p>A response is charged once: it is on the heap once and in direct memory once, and the budget is a part of each.
+ *
+ * <p>The proxy holds a response whole, which is why one is limited to 70 % of the budget.
  */
 public final class ChargedResponses implements ClientInterceptor {
     /** The memory of the client's call, for which a call to the cluster is made. */

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys that this proxy holds read leases on, with their values. A value is stored only if no write of the key through
  * this proxy overlapped the read, and is dropped when one begins.
+ *
+ * <p>The keys may take an eighth of the memory budget. Beyond 10,000 of them, reads of further keys go to the cluster.
  */
 final class LeasedKeys {
     private static final int KEYS_MAX = 10_000;

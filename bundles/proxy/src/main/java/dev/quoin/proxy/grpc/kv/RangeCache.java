@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A read reserves its entry before it is sent and fills it afterwards. A write that ends in between removes the
  * reservation, so a response from before the write is never stored after it.
+ *
+ * <p>The cache may take an eighth of the memory budget. A write of a lock or an election invalidates it too.
+ *
+ * <p>An entry lasts for 10 s, so the cache may answer for that long after a login has expired.
  */
 public final class RangeCache {
     static final int ENTRIES_MAX = 2048;

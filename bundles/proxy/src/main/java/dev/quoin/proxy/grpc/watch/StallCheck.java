@@ -18,6 +18,10 @@ import java.util.concurrent.ScheduledExecutorService;
 /**
  * Compares the streams to the cluster with a regular linearizable read. Behind a balancer by call, a stream can stay on a stalled
  * member while the probes of its connection pass on others. One read serves all streams, also those whose token has expired.
+ *
+ * <p>The read is made every 5 s, of one watched key and with the token of one of its watchers. If the tokens of all
+ * watchers have expired, nothing is read, and a stream stays on its member. Otherwise watches leave a stalled member
+ * within about 20 s, plus 15 s each time that the balancer chooses that member again.
  */
 final class StallCheck {
     private final Backend reads;

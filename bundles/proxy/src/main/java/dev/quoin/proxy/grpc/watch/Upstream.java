@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member ignores a progress request while any watch of the stream is behind or starts in the future. So that one
  * client's watch does not silence the others, the request is repeated, and no watch is created with a future revision.
+ *
+ * <p>A balancer by call counts a silent stream as idle, even if keep-alive pings are sent.
  */
 final class Upstream {
     private static final long RETRY_MILLIS = 100;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Grants by their tokens, charged to the memory budget. A full cache drops those that were used least recently. Any
  * thread.
  *
- * <p>A grant takes 300 bytes and its token's length, and the cache a sixteenth of the budget. A dropped token is
- * checked again, or its client logs in again.
+ * <p>A grant takes 300 bytes and its token's length. The two caches, of bearer tokens and of sessions, together take a
+ * sixteenth of the budget. A dropped token is checked again, or its client logs in again.
  */
 final class GrantCache {
     /** The objects of an entry, beside the characters of its strings. */

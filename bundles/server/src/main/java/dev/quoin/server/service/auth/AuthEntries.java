@@ -20,7 +20,12 @@ import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.membership.AllowedEntries;
 import java.util.List;
 
-/** Validates a request that changes users or roles, and prepares it for the log. */
+/**
+ * Validates a request that changes users or roles, and prepares it for the log.
+ *
+ * <p>While a new cluster's version is 3.0.0, a member of the version before may be still to start. Until then an empty
+ * password gets {@code not capable} from level 3.5 on, and so does {@code --no-password} at level 3.4.
+ */
 final class AuthEntries {
     /** Names are database keys; etcd stops on one beyond 32 KiB. */
     static final int NAME_BYTES_MAX = 4_096;

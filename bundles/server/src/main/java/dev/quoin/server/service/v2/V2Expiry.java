@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 /**
  * On the leader, proposes a SYNC request with its time once a node of the v2 tree has expired. Runs whether or not this member
  * serves the v2 API, because other members may.
+ *
+ * <p>It looks every 500 ms, by the leader's own clock.
  */
 public final class V2Expiry implements Runnable {
 
