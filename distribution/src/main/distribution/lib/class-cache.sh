@@ -72,6 +72,7 @@ check_class_cache() {
 }
 
 # is_protected PATH UID:GID:MODE, for check_class_cache. $installer has the same form, for the directory of the jars.
+# A group may write to PATH only if it can also write to that directory.
 is_protected() {
   # shellcheck disable=SC3067 # every sh in use has -O
   [ -O "$1" ] || [ "${2%%:*}" = 0 ] || [ "${2%%:*}" = "${installer%%:*}" ] || return 1

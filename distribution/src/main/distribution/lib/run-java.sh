@@ -1,5 +1,5 @@
 # Sourced by the commands in bin (home is the distribution): the one place that puts the JVM's options together and starts it.
-# docs/sizing-and-tuning.md and the source tree's distribution/README.md explain the options.
+# docs/sizing-and-tuning.md says how users override the options.
 #
 # A user's option wins over ours. The JVM reads JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS before its command line, so the order does
 # not ensure that: an option of ours is left out when the user names the same one.
@@ -138,6 +138,7 @@ server_options() {
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
   # Once a direct buffer has been freed, glibc would take the next ones from an arena, and not return them to the system.
   export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-2097152}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-4194304}"
+  # The compilers and RocksDB leave free pages within the C heap.
   ! can_trim_c_heap || default -XX:TrimNativeHeapInterval=60000
 }
 
@@ -155,6 +156,9 @@ is_small() {
   [ "$memory" -le 768 ] || [ "$heap" -le 384 ]
 }
 
+# collector_options: the heap starts small, and grows with the data and the load. A small member, or one with a single processor,
+# gets the serial collector, because G1 needs a second processor and some memory of its own. A user who names one of these two
+# collectors keeps our options for it. Transparent huge pages stay off: they take much memory, and gain little speed.
 collector_options() {
   find_collector
   if [ -z "$collector" ]; then
@@ -165,6 +169,17 @@ collector_options() {
   young=$((heap < 240 ? heap / 5 : 48))
   case $collector in
     G1)
+      # MaxNewSize, G1NewSizePercent: the young generation grows with the heap, to a size that stays in memory that was touched
+      #   before. Without the lower bound, a busy machine's long pauses would shrink it to one region.
+      # G1HeapRegionSize: a request of 1.5 MiB is an ordinary object, and not a humongous one.
+      # MaxGCPauseMillis: half a heartbeat. G1 collects old regions in the time that the young ones leave. With a lower goal, no
+      #   time is left on a shared machine, and old log entries pile up.
+      # G1MixedGCCountTarget: each mixed collection takes at least this fraction of the candidate regions, even if it then exceeds
+      #   its goal. A quarter of a large heap could take as long as an election timeout.
+      # GCTimeRatio, G1ExpandByPercentOfAvailable: the heap grows by what the data need, and not by a share of its maximum.
+      # MinHeapFreeRatio, MaxHeapFreeRatio: each marking gives the rest of the heap back to the operating system.
+      # G1PeriodicGCInterval: an idle member also frees the direct buffers that its caches have released.
+      # The properties quoin.trim-heap turn on the launcher's HeapTrimmer, whose collections must be concurrent.
       default "-Xms$((heap < 64 ? heap : 64))m" "-XX:MaxNewSize=${young}m" -XX:G1NewSizePercent=25 -XX:G1HeapRegionSize=4m \
         -XX:MaxGCPauseMillis=50 "-XX:G1MixedGCCountTarget=$((heap <= 2048 ? 4 : 12))" -XX:GCTimeRatio=1 \
         -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=120000 \
@@ -172,8 +187,10 @@ collector_options() {
       user_sets "-XX:-ExplicitGCInvokesConcurrent " || default -Dquoin.trim-heap=true -Dquoin.trim-heap.regularly=true
       ;;
     Serial)
+      # This collector sizes its young generation by the data and not by the load, so that size is fixed.
       default "-Xms$((heap < 128 ? heap : 128))m" "-Xmn${young}m"
       # This collector stops the process, so only a small heap is collected for the sake of memory, and never by the clock.
+      # Each full collection then gives the rest of the heap back to the operating system.
       ! is_small || default -XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps -Dquoin.trim-heap=true
       ;;
     *) default "-Xms$((heap < 128 ? heap : 128))m" ;;
@@ -199,6 +216,9 @@ compiler_options() {
   # Both compilers need the same value: the JVM ignores an ahead-of-time cache that was recorded with another.
   default -XX:TypeProfileLevel=0
   # Clients return to a new member at once. Hot methods must not wait for the quick compiler, nor be dropped from its queue.
+  # A method is compiled after 256 calls; higher thresholds would save a little memory, but slow the first requests. The last two
+  # options keep the JVM from raising the thresholds and dropping methods while the queue is long.
+  # The quick compiler gets up to four threads. One would get too small a share of busy processors.
   default -XX:Tier3InvocationThreshold=250 -XX:Tier3MinInvocationThreshold=125 -XX:Tier3CompileThreshold=2500 \
     -XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=5000
   if [ "$compiler" = quick ]; then
@@ -207,6 +227,8 @@ compiler_options() {
   fi
   # A third of these threads are the quick compiler's. Only the interpreter collects profiles, so it must begin before the threshold.
   default -XX:CICompilerCount=12 -XX:Tier0ProfilingStartPercentage=50
+  # A method is optimised only after 150,000 calls, or the optimising compiler would take much of the processor time of the first
+  # requests. Less inlining shortens each compilation. Code that collects no profile is faster until it is optimised.
   default -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
     -XX:Tier4BackEdgeThreshold=1200000 -XX:Tier3DelayOn=0 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000 \
     -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
@@ -218,6 +240,7 @@ compiler_options() {
 # start_java CLASS_PATH CLASS [ARGUMENT...]: in place of this process, with the name by which this script was started.
 # If $quoin_environment holds the output of "export -p", those variables get their values back.
 start_java() {
+  # Netty's leak detector is off, because it walks stacks. The level paranoid turns it on.
   default -XX:-UsePerfData -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false -Dio.netty.machineId=00:00:00:00:00:01 \
     -Dio.netty.leakDetection.level=disabled
   # Netty and Felix use sun.misc.Unsafe, and JNA and the cryptography provider load native libraries.

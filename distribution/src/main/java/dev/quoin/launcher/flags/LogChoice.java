@@ -6,7 +6,12 @@ import dev.quoin.lib.log.LogSettings;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 
-/** Derives the {@link LogSettings} from the flags. */
+/**
+ * Derives the {@link LogSettings} from the flags.
+ *
+ * <p>These flags are in no configuration, because the first line is logged before there is a Config Admin. The launcher
+ * passes the settings as system properties instead.
+ */
 final class LogChoice {
     private LogChoice() {}
 

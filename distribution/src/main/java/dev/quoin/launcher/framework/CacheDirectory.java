@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  * The framework's cache directory, private to this process, since two frameworks on one cache corrupt it. It is deleted
  * at exit. One left by a killed process is recognized by its free lock, and deleted by the next start. The parent may
  * be shared: another user's directories are never opened or deleted.
+ *
+ * <p>Each start has a new cache, so it always runs what {@code features/} and {@code system/} hold.
  */
 public final class CacheDirectory implements AutoCloseable {
     private static final String PREFIX = "quoin-cache-";

@@ -8,7 +8,13 @@ import java.io.Flushable;
 import java.io.IOException;
 import org.osgi.framework.BundleContext;
 
-/** The first step of a graceful stop. As in etcd, the requests in flight finish while the member still serves. */
+/**
+ * The first step of a graceful stop. As in etcd, the requests in flight finish while the member still serves.
+ *
+ * <p>It first tells gRPC clients to go elsewhere. It does not wait for watches, lease renewals or gRPC calls that wait
+ * for a lock. Karaf has no launcher, so a member there waits for no request, and its writes in flight may end with an
+ * unknown outcome.
+ */
 public final class ClientDrain {
     private ClientDrain() {}
 

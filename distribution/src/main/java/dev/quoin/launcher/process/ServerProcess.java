@@ -25,6 +25,10 @@ import org.osgi.framework.BundleException;
 /**
  * The framework in this process, and how the process ends: with status 0 on SIGTERM, SIGINT or when the framework is
  * stopped from within, and when the member was removed from its cluster; with 1 when it gives up or cannot be stopped. A JVM left to itself would exit with 143.
+ *
+ * <p>Under systemd, it sends {@code READY=1} once the member serves and its ports are open, and again after each
+ * restart inside the process. That needs a native library, so a failure is only a warning. A member in Karaf sends
+ * nothing.
  */
 public final class ServerProcess {
     /** After this time, the components that still wait for a service are logged once. */

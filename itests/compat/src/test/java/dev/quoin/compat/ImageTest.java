@@ -21,7 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the container image, unpacks it, and runs it as a container engine would: read-only, as its own user. */
+/**
+ * Builds the container image, unpacks it, and runs it as a container engine would: read-only, as its own user.
+ *
+ * <p>It runs under {@code chroot} as user 1000. It checks a put, the probe of coreos's operator, the heap size, the
+ * class caches and the native cryptography. It also builds on a base image from a tarball.
+ */
 final class ImageTest {
     private static final Path BUILD = Path.of("../../distribution/image/build").toAbsolutePath();
 

@@ -11,6 +11,10 @@ import java.util.TreeMap;
  *
  * <p>Keys are independent, so each is judged alone (locality). Calls that failed are left out; so are reads of unknown
  * outcome, which explain nothing.
+ *
+ * <p>The search carries all possible pasts from event to event, which is Lowe's just-in-time form of Wing and Gong's
+ * search. It drops each past that needed more of the unknown calls than another with the same value. It is bounded, and
+ * says so if it gives up.
  */
 public final class Linearizability {
 

@@ -21,7 +21,11 @@ import java.util.Random;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client that does one thing after the other, sometimes by another member, and writes down what it was told. */
+/**
+ * A client that does one thing after the other, sometimes by another member, and writes down what it was told.
+ *
+ * <p>No write may be applied whose error said that it was not.
+ */
 final class Client {
 
     private static final int PAUSE_MILLIS_MAX = 60;

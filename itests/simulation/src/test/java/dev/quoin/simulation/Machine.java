@@ -27,7 +27,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with a disk, clocks and at most one process, which is a member. It starts again whenever it went down. */
+/**
+ * A machine with a disk, clocks and at most one process, which is a member. It starts again whenever it went down.
+ *
+ * <p>A member may exit or refuse to start only after a fault of its machine.
+ */
 final class Machine {
 
     private static final int RESTART_MILLIS_MAX = 3_000;

@@ -25,7 +25,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 
-/** Wraps each member's WAL, to count the situations in which old entries are read from it, and to let some reads fail. */
+/**
+ * Wraps each member's WAL, to count the situations in which old entries are read from it, and to let some reads fail.
+ *
+ * <p>{@link LogOnDiskSimulationTest} fails if one of these situations never occurs.
+ */
 final class WalReads {
 
     /** The size of about five of the simulation's entries. */

@@ -16,7 +16,11 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Removes a running member from its cluster. The cluster itself refuses a removal that would cost its quorum. */
+/**
+ * Removes a running member from its cluster. The cluster itself refuses a removal that would cost its quorum.
+ *
+ * <p>That check of the quorum is the one of {@code --strict-reconfig-check}.
+ */
 final class Departure {
     private static final long SECONDS_MAX = 30;
 

@@ -8,7 +8,12 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A logger of the host's SLF4J, 1.7 or 2, behind a JDK interface that the member's class loaders can see. */
+/**
+ * A logger of the host's SLF4J, 1.7 or 2, behind a JDK interface that the member's class loaders can see.
+ *
+ * <p>A line has its fields as {@code key=value} after the message. The loggers of libraries and of added bundles have
+ * names below {@code dev.quoin.lib}.
+ */
 final class Slf4jLogger implements System.Logger {
     private final Logger logger;
     private final @Nullable ClassLoader host;

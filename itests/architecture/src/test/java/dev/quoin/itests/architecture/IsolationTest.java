@@ -33,7 +33,11 @@ import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 
-/** The bundles of the features for Karaf share nothing but Quoin's API with the other bundles of a container. */
+/**
+ * The bundles of the features for Karaf share nothing but Quoin's API with the other bundles of a container.
+ *
+ * <p>They must resolve, and import nothing optionally but the JDK.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class IsolationTest {
     private static final String PACKAGE = PackageNamespace.PACKAGE_NAMESPACE;

@@ -25,7 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the behaviour that every storage engine must have. Extend this class and implement {@link #factory}. */
+/**
+ * Tests the behaviour that every storage engine must have. Extend this class and implement {@link #factory}.
+ *
+ * <p>It compares the engine with sorted maps under random batches. It covers order, snapshots, atomic batches,
+ * interrupted threads, many readers, large values, and a directory that is already open. It also runs the member's own
+ * checks of an engine, and stays within the limits that the engine declares.
+ */
 @Timeout(60)
 public abstract class BackendContract {
 

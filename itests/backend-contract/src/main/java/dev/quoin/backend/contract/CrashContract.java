@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests that a durable storage engine keeps its committed data when the writing process is killed. Extend this class
  * and implement {@link #factory}.
+ *
+ * <p>The process runs a member's store on the engine, and defragments it all the while.
  */
 @Timeout(120)
 public abstract class CrashContract {

@@ -19,7 +19,22 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Wherever etcd serves, Quoin serves; it breaks none of etcd's rules; and it recovers with no more steps. */
+/**
+ * Wherever etcd serves, Quoin serves; it breaks none of etcd's rules; and it recovers with no more steps.
+ *
+ * <p>Clients put, get, watch, grant leases and ask for {@code /health} at every member. A {@link Row} fails if:
+ *
+ * <ul>
+ *   <li>etcd serves a kind of request at a member, and Quoin does not within 90 s. Nothing is required once two of
+ *       etcd's members have ended.
+ *   <li>Quoin's history has a lost write, a stale read, a refused write that took effect, a gap in a watch, or a lease
+ *       that ended early.
+ *   <li>Quoin refuses a request of the row's load, ends a watcher that reads, or lets a lease expire that is being
+ *       renewed.
+ *   <li>Quoin needs more of these steps than etcd: end the trouble; restart ended members; compact, defragment and
+ *       disarm; replace the member.
+ * </ul>
+ */
 @Tag("long")
 @Isolated
 class HardshipTest {

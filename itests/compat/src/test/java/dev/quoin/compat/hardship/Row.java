@@ -9,7 +9,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** One row of the table: a trouble in one or more stages, and the members that have it. */
+/**
+ * One row of the table: a trouble in one or more stages, and the members that have it.
+ *
+ * <p>The names of these rows need an explanation:
+ *
+ * <ul>
+ *   <li>{@code clock-jump}: a clock is 8 days off. Only Quoin's clock jumps, because Go reads the clock without libc.
+ *   <li>{@code distance-*}: that round-trip time between all members, or to one follower. A client renews 300 leases at
+ *       each member, and then the leader dies.
+ *   <li>{@code slow-link-*}: a follower catches up on 30 MB at 10 Mbit/s and 60 ms, and may receive at most twice as
+ *       many bytes from a leader.
+ *   <li>{@code many-leases}: at each member, one client renews 3,000 leases of 10 s on one stream, with the members 2
+ *       ms apart.
+ *   <li>{@code slow-readers}: 100 watchers read 5 MB each at 50 kB/s, while other clients write and renew leases.
+ *   <li>{@code bursts}: many large requests and responses on one connection.
+ *   <li>{@code haproxy}, {@code haproxy-tcp} and {@code nginx}: the bursts, the slow readers and a watch that is silent
+ *       for 70 s, through Debian's proxies with the manual's settings.
+ *   <li>{@code haproxy-shared}: the same without {@code max-reuse 0}, and without the bursts of large responses, which
+ *       Debian 12's HAProxy then cuts off.
+ *   <li>{@code stopped-behind-*}: one member refuses connections, and no put through the load balancer may fail.
+ * </ul>
+ */
 record Row(String trouble, Target target, Setup setup, Script script) {
 
     /** An election takes several syncs, and may have to be repeated. */

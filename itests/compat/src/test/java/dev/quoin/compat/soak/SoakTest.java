@@ -24,6 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Seven members serve the load and are measured every minute: three with the default sizes, and four {@linkplain SmallMember small} ones.
  * Two more are restarted, which would hide their leaks. The first third of the run fills the caches and the WAL, and the last third may
  * hold no more than the second. The minutes are counted in updates, so a slow machine takes longer for the same work.
+ *
+ * <p>The load has visiting clients, leases and compactions. Anonymous memory, live heap, direct memory, threads, open
+ * files and disk space must level off. The small members must stay within 512 MiB, with Xodus and RocksDB, on Java 17
+ * and 25.
  */
 @Tag("long")
 final class SoakTest {

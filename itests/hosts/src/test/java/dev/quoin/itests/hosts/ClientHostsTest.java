@@ -33,7 +33,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client among the libraries that other applications choose, against an etcd with TLS and authentication. */
+/**
+ * The client among the libraries that other applications choose, against an etcd with TLS and authentication.
+ *
+ * <p>The client runs under the BOMs of Spring Boot and Quarkus, beside jetcd, and in a program that was compiled
+ * against 1.0.0. The default run checks only the oldest supported protobuf and gRPC.
+ */
 final class ClientHostsTest {
     private static final Path CHECK = Path.of("projects/client-check");
     private static final Path OLDEST = Path.of("target/oldest");

@@ -18,7 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The starter, {@code quoin-embedded} and {@code quoin-junit} in Spring Boot projects. */
+/**
+ * The starter, {@code quoin-embedded} and {@code quoin-junit} in Spring Boot projects.
+ *
+ * <p>The example runs under Boot 3.5 and 4, with its probes, a replaced member, and a copy that is only a client.
+ */
 @Tag("long")
 final class EmbeddedInSpringTest {
     private static final Path EXAMPLE = Path.of("../../distribution/examples/spring-boot");

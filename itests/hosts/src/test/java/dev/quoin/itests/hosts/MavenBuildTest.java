@@ -15,7 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Quoin's own build, in a copy of the checkout whose version no local repository has. */
+/**
+ * Quoin's own build, in a copy of the checkout whose version no local repository has.
+ *
+ * <p>It runs {@code mvn test} without installed artifacts, and compares a build after edits with a clean one.
+ */
 @Tag("long")
 final class MavenBuildTest {
     private static final Path ROOT = Path.of("../..");

@@ -22,6 +22,17 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Quoin on a Windows JDK under Wine. A pass does not prove Windows: Wine has no Unix sockets, lets locked files be read,
  * and has its own {@code cmd.exe}.
+ *
+ * <p>Wine has no virus scanner either. The test covers:
+ *
+ * <ul>
+ *   <li>the client with TLS, login, watch, lease and lock
+ *   <li>the JUnit kit with the three included storage engines, defragmentation, a kill, and a follower that receives a
+ *       snapshot
+ *   <li>an embedded member that restarts on its data
+ *   <li>the Pax Exam kit in Felix, Equinox and Karaf, and the KAR file in a Karaf that {@code karaf.bat} starts
+ *   <li>the four scripts, with a backup, a restore and log rotation
+ * </ul>
  */
 @Tag("long")
 @Timeout(1_200)

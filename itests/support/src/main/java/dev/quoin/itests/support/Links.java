@@ -10,6 +10,10 @@ import java.util.Set;
 /**
  * What each directed link lets through. A link is named by its two members; bytes from one to the other go over connections
  * that either of them has dialed. Any thread.
+ *
+ * <p>Latency and bandwidth apply to open connections too. A connection has up to 4 MiB in flight in each direction, and
+ * a new one takes a round trip for its handshake. The connections of a link share its bandwidth in turns. Packet loss
+ * and TCP's slow start are not modelled.
  */
 public final class Links {
 

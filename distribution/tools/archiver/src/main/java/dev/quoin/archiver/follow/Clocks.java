@@ -9,7 +9,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Compares the member's clock with this machine's, and records when the times of entries are in doubt. One thread. */
+/**
+ * Compares the member's clock with this machine's, and records when the times of entries are in doubt. One thread.
+ *
+ * <p>It warns of a difference of more than two seconds and of a clock that was set. It also warns when the clocks agree
+ * again, and when the times of entries go back.
+ */
 final class Clocks {
 
     static final long TOLERANCE_MILLIS = 2_000;

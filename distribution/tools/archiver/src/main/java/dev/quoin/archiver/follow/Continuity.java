@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  * But a request has a unique ID, and is appended to one log. So two logs with the same request at an index are equal up to it,
  * and if neither has an entry with data after it, they lead to the same state. The proof reads those entries from the member
  * again, and so needs nothing but {@code ReadLog}.
+ *
+ * <p>The proof is made after a start, an outage, a failover or an election. A new timeline begins if the member's log
+ * differs, or if no member has the entries to compare, as a restarted member has only those after its last Raft
+ * snapshot. In that case both timelines have the last write.
+ *
+ * <p>Logs cannot be compared across a gap. So a cluster that was restored or forced during a gap stays in the same
+ * timeline, unless its index, term or revision has gone back. No restore joins the two sides of a gap.
  */
 final class Continuity {
 

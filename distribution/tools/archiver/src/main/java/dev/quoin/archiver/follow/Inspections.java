@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notices when files are deleted under an archiver, and when another archiver takes over while this one is idle. Its methods are for
  * the archiver's thread, and its requests run in the spool.
+ *
+ * <p>A deleted base or segment is noticed within ten seconds, in a bucket within ten minutes, or within twenty times as
+ * long as a listing takes. The archiver then logs the loss and takes a new base. A takeover is noticed within ten
+ * seconds, or within a minute if the archiver has a backlog. It leaves no lock to clean up after a crash.
  */
 final class Inspections {
     private static final Duration INTERVAL = Duration.ofSeconds(10);

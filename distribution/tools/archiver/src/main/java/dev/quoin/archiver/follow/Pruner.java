@@ -12,7 +12,13 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Deletes expired files in the background, a hundred times in each retention. Its methods are for the archiver's thread. */
+/**
+ * Deletes expired files in the background, a hundred times in each retention. Its methods are for the archiver's
+ * thread.
+ *
+ * <p>Nothing is deleted while the archiver cannot read the cluster, but expired files are deleted on a full disk. A
+ * refused deletion counts as a failure, and archiving goes on.
+ */
 final class Pruner {
 
     private static final long INTERVAL_MILLIS_MIN = 1_000;

@@ -13,7 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects batches into segments, and merges small segments so that their number follows the size of the log. One thread. */
+/**
+ * Collects batches into segments, and merges small segments so that their number follows the size of the log. One
+ * thread.
+ *
+ * <p>A segment is written every two seconds or 8 MiB, if there are new entries. Those below 4 MiB are merged by
+ * concatenating up to 100 or 8 MiB of them, and are then deleted. So segments overlap if the archiver is killed in
+ * between.
+ */
 final class SegmentWriter {
 
     /** Before compression. */

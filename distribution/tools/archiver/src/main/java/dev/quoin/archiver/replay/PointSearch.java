@@ -12,7 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The timeline and span that have a target. */
+/**
+ * The timeline and span that have a target.
+ *
+ * <p>A time after the last write gives the state of that write, up to two seconds before the archiver last reached the
+ * cluster. Later times, and times in the future, are refused. The exception is a bucket whose archiver has recorded
+ * neither a stop nor the loss of the cluster. Its files cannot tell an idle cluster from a killed archiver, so the time
+ * is served with a warning.
+ */
 record PointSearch(Target target, Catalog timeline, Span span) {
 
     /** Throws if no timeline has the target, or if several do and it names none. */

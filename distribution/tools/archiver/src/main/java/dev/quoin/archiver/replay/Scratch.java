@@ -7,7 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A private directory for a replay. It is deleted when it is closed, and when the process is terminated. */
+/**
+ * A private directory for a replay. It is deleted when it is closed, and when the process is terminated.
+ *
+ * <p>Its name is {@code .quoin-archive-*}, and only {@code kill -9} leaves it behind.
+ */
 public final class Scratch implements AutoCloseable {
 
     private final Path directory;

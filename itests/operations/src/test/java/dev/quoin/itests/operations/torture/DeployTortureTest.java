@@ -22,7 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rolls deployments out to three members under the torture test's clients. See the module's README. */
+/**
+ * Rolls deployments out to three members under the torture test's clients.
+ *
+ * <p>A filter is deployed and updated, {@code server} is updated, and the engine is switched. A version that fails on
+ * the second member is rolled back, the command and the leader are killed midway, and a member is replaced. Once the
+ * first {@code apply} has returned, no member may store a forbidden write.
+ */
 @Tag("long")
 final class DeployTortureTest {
     @TempDir

@@ -22,7 +22,37 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three members under load of every kind, while they are killed, restarted and updated. See the module's README. */
+/**
+ * Three members under load of every kind, while they are killed, restarted and updated.
+ *
+ * <p>The members are 4 ms apart, and have v3 and v2 authentication, a third party's request filter, limits, and a
+ * candidate for a singleton. Clients write, read, watch, compact, and hold leases and locks over gRPC, the JSON gateway
+ * and v2. Beside them run a client without credentials, and processes of the real {@code etcdctl watch}, {@code lease
+ * keep-alive} and {@code lock}. Members are killed, also all at once, and restart with and without the class cache.
+ * Bundles are updated, stopped and started, and engines are switched. After each fault, every client must make progress
+ * again.
+ *
+ * <p>The test fails if:
+ *
+ * <ul>
+ *   <li>a history is not linearizable, or a watcher misses, repeats or reorders an event, goes silent, or gets a final
+ *       error
+ *   <li>a progress notification passes an event, or the cancellation of a watcher from a compacted revision
+ *   <li>a write is applied whose error said that it was not
+ *   <li>a lease expires that was renewed in time, or has less time after a restart than its renewal promised
+ *   <li>two clients hold one lock
+ *   <li>a member shows an older revision, member list or auth state than it has shown before
+ *   <li>a v2 request gets a server error, other than a lost proposal, or 503 while a bundle is stopped or refreshed
+ *   <li>the client without credentials reads anything
+ *   <li>a write is stored that the filter or a limit refuses, or a watcher of a user within its limits is canceled
+ *   <li>the singleton has no leader, or two members have one fencing token
+ *   <li>a process ends by itself, or a {@code quoin} command fails
+ * </ul>
+ *
+ * <p>An {@code etcdctl} process is started again, and the test says so, where etcd would end it too: after a proposal
+ * timed out (in an update, only with an election), after its member served without a leader, or after an outage that
+ * was too long for its lease.
+ */
 final class TortureTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(4);
 
