@@ -46,7 +46,7 @@ final class Endpoint implements AutoCloseable {
 
     private final EndpointSettings settings;
     private final ListenerContext context;
-    private final Gate connections = new Gate();
+    private final ConnectionLimit.Kinds admitted;
     private final EventLoops loops;
     private final TransferLimits clientLimits;
     private final List<Channel> clientChannels = new ArrayList<>();
@@ -58,6 +58,12 @@ final class Endpoint implements AutoCloseable {
         this.settings = settings;
         this.context = context;
         this.clientLimits = TransferLimits.clients(2 * settings.limits().messageBytesMax(), context.budget());
+        this.admitted = ConnectionLimit.of(
+                settings.clientConnectionsMax(),
+                MemberJvm.heapBytes(),
+                context.budget()::spareHeapBytes,
+                OpenFileLimits.ofProcess(),
+                context.metering()::meters);
         this.loops = EventLoops.start();
     }
 
@@ -76,14 +82,6 @@ final class Endpoint implements AutoCloseable {
     }
 
     private void openAll(TlsListeners tls) throws EndpointException {
-        long heap = MemberJvm.heapBytes();
-        ConnectionLimit.Kinds admitted = ConnectionLimit.of(
-                settings.clientConnectionsMax(),
-                heap,
-                context.budget()::spareHeapBytes,
-                OpenFileLimits.ofProcess(),
-                connections,
-                context.metering()::meters);
         Spool spool = new Spool(
                 settings.dataDir(),
                 Spool.BYTES_MAX,
@@ -135,6 +133,11 @@ final class Endpoint implements AutoCloseable {
         return channels.stream().map(Channel::localAddress).toList();
     }
 
+    /** Makes the connected clients connect again. Their requests in flight go on, and the ports stay open. */
+    void reconnectClients() {
+        admitted.client().closeGracefully();
+    }
+
     /** Closes the client ports, tells gRPC clients to go elsewhere, and waits for the requests in flight. Returns how many are left. */
     int drain() {
         clientChannels.forEach(channel -> channel.close().awaitUninterruptibly(CALLS_END_MILLIS_MAX));
@@ -155,7 +158,7 @@ final class Endpoint implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         // Closes the connections explicitly: an event loop that shuts down while busy leaves them open and unread.
-        var unused = connections.endAll();
+        admitted.endAll();
         // On an open connection this would reset the calls as canceled, and etcd's Go client would repeat the writes
         // among them.
         servers.forEach(Server::shutdownNow);
@@ -167,13 +170,13 @@ final class Endpoint implements AutoCloseable {
             String listener,
             EventLoopGroup group,
             @Nullable AccessRules access,
-            ConnectionLimit admitted,
+            ConnectionLimit connections,
             TransferLimits unmetered) {
-        TransferLimits limits = unmetered.with(admitted.meters());
+        TransferLimits limits = unmetered.with(connections.meters());
         HttpSite site =
                 new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
 
-        return new Kind(group, new HttpPipeline(site), admitted, limits);
+        return new Kind(group, new HttpPipeline(site), connections, limits);
     }
 
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)

@@ -28,7 +28,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Keeps the listeners open while services and handlers come and go. A starting member waits for them. */
 @Component(
-        service = {PortsOpen.class, BooleanSupplier.class, CallCounters.class, Flushable.class},
+        service = {PortsOpen.class, BooleanSupplier.class, CallCounters.class, Flushable.class, EndpointComponent.class
+        },
         property = "quoin.role=" + ServiceRoles.PORTS_OPEN,
         immediate = true,
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
@@ -72,6 +73,10 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
     @Override
     public void flush() {
         endpoint.drain();
+    }
+
+    void reconnectClients() {
+        endpoint.reconnectClients();
     }
 
     @Deactivate

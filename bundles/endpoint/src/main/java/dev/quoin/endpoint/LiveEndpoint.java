@@ -139,6 +139,17 @@ final class LiveEndpoint implements AutoCloseable {
         }
     }
 
+    /** Makes the connected clients connect again. Does not wait. */
+    synchronized void reconnectClients() {
+        if (worker != null) {
+            worker.execute(() -> {
+                if (endpoint != null) {
+                    endpoint.reconnectClients();
+                }
+            });
+        }
+    }
+
     /** Lets the clients' requests finish before the process stops. The client ports stay closed afterwards. */
     void drain() {
         Future<?> drained;

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -153,6 +154,35 @@ final class ClientPortTest {
                 http.cancel(http.post("/poll"));
             }
             assertThat(http.survivesPings(2)).isTrue();
+        }
+    }
+
+    @Test
+    void clientsThatMustConnectAgainKeepTheirRequestsInFlightAndFindThePortOpen() throws Exception {
+        open(false, Map.of());
+        endpoint.paths.add(
+                (request, responder) -> responder.respond(200, Map.of(), new byte[0]),
+                new CallScope(),
+                List.of("/get"),
+                Set.of("client"));
+        try (Socket http1 = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
+            http1.setSoTimeout(60_000);
+            http1.getOutputStream().write("GET /get HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+            assertThat(http1.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 200");
+            int put = client.call("KV/Put");
+            client.roundTrip();
+
+            endpoint.reconnectClients();
+
+            assertThat(client.await(RawHttp2.GO_AWAY).orElseThrow().errorCode()).isZero();
+            client.data(put, EMPTY, true);
+            assertThat(client.answered(put)).isTrue();
+            assertThat(http1.getInputStream().readAllBytes()).asString(US_ASCII).endsWith("\r\n\r\n");
+        }
+        try (RawHttp2 again = new RawHttp2(endpoint.grpcPort(), 60_000)) {
+            int put = again.call("KV/Put");
+            again.data(put, EMPTY, true);
+            assertThat(again.answered(put)).isTrue();
         }
     }
 

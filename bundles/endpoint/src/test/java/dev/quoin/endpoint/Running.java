@@ -53,6 +53,10 @@ final class Running implements AutoCloseable {
         return meters.values().getOrDefault("quoin_listener_spooled_bytes_total[]", 0L);
     }
 
+    void reconnectClients() {
+        endpoint.reconnectClients();
+    }
+
     int drain() {
         return endpoint.drain();
     }

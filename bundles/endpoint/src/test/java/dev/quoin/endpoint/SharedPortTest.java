@@ -15,7 +15,6 @@ import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.gocompat.os.OpenFileLimits;
 import io.grpc.Server;
 import io.netty.channel.EventLoopGroup;
@@ -71,7 +70,7 @@ final class SharedPortTest {
                 new ServiceTable(gate, metering::register),
                 EndpointSettings.read(Running.config(Map.of())).limits(),
                 metering,
-                ConnectionLimit.of(10, 0, () -> 0, OpenFileLimits.ofProcess(), new Gate(), metering::meters)
+                ConnectionLimit.of(10, 0, () -> 0, OpenFileLimits.ofProcess(), metering::meters)
                         .client(),
                 limits);
         return listener.server(

@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
 import dev.quoin.gocompat.errors.SafeCaller;
@@ -74,7 +75,12 @@ final class FrameworkNotifier {
         notifyListeners(Member.FATAL_FILTER, why);
     }
 
-    /** Reports that the member was removed from its cluster. */
+    /** Reports that the member was removed from its cluster, while it still runs. */
+    void removed(String why) {
+        notifyListeners("(" + ServiceRoles.PROPERTY + "=" + ServiceRoles.REMOVED + ")", why);
+    }
+
+    /** Reports that the member has stopped because it was removed from its cluster. */
     void retired(String why) {
         notifyListeners(Member.RETIRED_FILTER, why);
     }

@@ -62,6 +62,9 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         /** The member no longer serves, until the next {@link #ready}. */
         default void apart() {}
 
+        /** The member was removed from its cluster. It stops a second later, unless it joins again. */
+        default void removed(String reason) {}
+
         /** The member must stop. Called on any of its threads. */
         void fatal(Throwable cause);
 
@@ -161,6 +164,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 .addKeyValue("error", REMOVED)
                 .log("server error");
         LOG.warn("data-dir used by this member must be removed");
+        observer.removed(REMOVED);
         // If this member leads, the delay lets the followers learn that its removal is committed.
         services.pipeline()
                 .timer()

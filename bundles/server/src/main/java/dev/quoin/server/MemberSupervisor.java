@@ -390,6 +390,11 @@ final class MemberSupervisor {
             submit(() -> withdraw.run(), 0);
         }
 
+        @Override
+        public void removed(String reason) {
+            submit(() -> notifier.removed(reason), 0);
+        }
+
         private void announce() {
             if (!is(State.RUNNING)) {
                 return;

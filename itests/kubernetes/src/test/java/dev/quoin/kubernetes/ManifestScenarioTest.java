@@ -69,9 +69,11 @@ final class ManifestScenarioTest extends BackupFixture {
 
         useOldCrds();
         System.out.println("The old CRDs were reported");
+        // A single member is removed while it runs. One of two is shut down first.
+        rollOut(1);
         cluster.patch("{\"size\":2}");
         cluster.awaitSteady(2);
-        rollOut();
+        rollOut(2);
         kubectl("replace", "-f", manifest);
         assertRestoreIsSkipped();
         try (var etcd = cluster.connect()) {
@@ -122,7 +124,7 @@ final class ManifestScenarioTest extends BackupFixture {
     }
 
     /** One client keeps its connection, and one opens another for each put. */
-    private void rollOut() {
+    private void rollOut(int size) {
         List<String> old = names(cluster.pods());
         List<String> kept = new CopyOnWriteArrayList<>();
         List<String> fresh = new CopyOnWriteArrayList<>();
@@ -134,12 +136,12 @@ final class ManifestScenarioTest extends BackupFixture {
                 Writers<Boolean> connecting = writer(fresh, (writer, key) -> putByNewConnection())) {
             keeping.awaitMore(10);
             connecting.awaitMore(10);
-            cluster.patch("{\"pod\":{\"labels\":{\"rolled\":\"out\"}}}");
+            cluster.patch("{\"pod\":{\"labels\":{\"rollout\":\"" + size + "\"}}}");
             for (String member : old) {
                 eventually("the end of " + member)
                         .until(() -> !names(cluster.pods()).contains(member));
             }
-            cluster.awaitSteady(2);
+            cluster.awaitSteady(size);
             keeping.awaitMore(10);
             connecting.awaitMore(10);
             System.out.printf(

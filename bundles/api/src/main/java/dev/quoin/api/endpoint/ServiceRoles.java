@@ -20,6 +20,12 @@ public final class ServiceRoles {
      */
     public static final String RETIRED = "retired";
 
+    /**
+     * {@code Consumer<String>}, from {@code endpoint}: receives the reason as soon as a member knows that it was removed from its
+     * cluster. The member then stops or joins again.
+     */
+    public static final String REMOVED = "removed";
+
     /** {@code Predicate<String>}, from a running operation: returns true if it handles the failure of the member. */
     public static final String FATAL_IN_OPERATION = "fatal-in-operation";
 

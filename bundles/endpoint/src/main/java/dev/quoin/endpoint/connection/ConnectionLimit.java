@@ -31,7 +31,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectionLimit {
     /** The limits of one member's kinds of listeners. */
-    public record Kinds(ConnectionLimit client, ConnectionLimit peer, ConnectionLimit metrics) {}
+    public record Kinds(ConnectionLimit client, ConnectionLimit peer, ConnectionLimit metrics) {
+        /** Closes the sockets of all connections, without waiting for their requests. */
+        public void endAll() {
+            for (ConnectionLimit kind : List.of(client, peer, metrics)) {
+                var unused = kind.connections.endAll();
+            }
+        }
+    }
 
     /** The limit of the peer listeners, and separately of the metrics listeners. */
     private static final int INTERNAL_MAX = 1_024;
@@ -48,7 +55,7 @@ public final class ConnectionLimit {
     private final HeapShare heap;
     private final int reserved;
     private final Semaphore shared;
-    private final Gate all;
+    private final Gate connections = new Gate();
     private final @Nullable ProbeConnections probes;
     private final AtomicLong warned = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
@@ -61,20 +68,18 @@ public final class ConnectionLimit {
             HeapShare heap,
             int reserved,
             Semaphore shared,
-            Gate all,
             @Nullable ProbeConnections probes) {
         this.meters = meters;
         this.heap = heap;
         this.limit = limit;
         this.reserved = reserved;
         this.shared = shared;
-        this.all = all;
         this.probes = probes;
     }
 
-    private static ConnectionLimit internal(ListenerMeters meters, int reserved, Semaphore shared, Gate all) {
+    private static ConnectionLimit internal(ListenerMeters meters, int reserved, Semaphore shared) {
         HeapShare unlimited = new HeapShare(Long.MAX_VALUE, () -> 0, meters);
-        return new ConnectionLimit(meters, INTERNAL_MAX, unlimited, reserved, shared, all, null);
+        return new ConnectionLimit(meters, INTERNAL_MAX, unlimited, reserved, shared, null);
     }
 
     /**
@@ -82,14 +87,12 @@ public final class ConnectionLimit {
      *
      * @param configured the value of {@code --max-client-connections}; with 0, connections may take three eighths of the heap
      * @param spareHeapBytes the heap from which they may borrow beyond that
-     * @param all tracks the connections of every listener, so that they can be closed together
      */
     public static Kinds of(
             int configured,
             long heapBytes,
             LongSupplier spareHeapBytes,
             OpenFileLimits files,
-            Gate all,
             Supplier<Meters> meters) {
         int available = files.reservedForClients() + files.sharedConnections();
         if (configured > available) {
@@ -102,20 +105,22 @@ public final class ConnectionLimit {
         int clients = configured > 0 ? configured : Integer.MAX_VALUE;
         long clientBytes = configured > 0 ? Long.MAX_VALUE : heapBytes / 8 * 3;
         Semaphore shared = new Semaphore(files.sharedConnections());
-        ConnectionLimit peer = internal(new ListenerMeters("peer", meters), files.reservedForPeers(), shared, all);
-        ConnectionLimit metrics =
-                internal(new ListenerMeters("metrics", meters), files.reservedForMetrics(), shared, all);
+        ConnectionLimit peer = internal(new ListenerMeters("peer", meters), files.reservedForPeers(), shared);
+        ConnectionLimit metrics = internal(new ListenerMeters("metrics", meters), files.reservedForMetrics(), shared);
         ListenerMeters client = new ListenerMeters("client", meters);
         HeapShare heap = new HeapShare(clientBytes, spareHeapBytes, client);
         ProbeConnections probes = new ProbeConnections(metrics, files.reservedForMetrics() / 2);
         return new Kinds(
-                new ConnectionLimit(client, clients, heap, files.reservedForClients(), shared, all, probes),
-                peer,
-                metrics);
+                new ConnectionLimit(client, clients, heap, files.reservedForClients(), shared, probes), peer, metrics);
     }
 
     public ListenerMeters meters() {
         return meters;
+    }
+
+    /** Closes each open connection once its requests have ended. HTTP/2 clients get a GOAWAY at once. Does not wait. */
+    public void closeGracefully() {
+        var unused = connections.closeAll();
     }
 
     /**
@@ -183,7 +188,7 @@ public final class ConnectionLimit {
         if (ProbeConnections.includes(channel)) {
             ProbeConnections.expire(channel);
         }
-        all.admit(channel);
+        connections.admit(channel);
     }
 
     private static void keepAlive(Channel channel) {

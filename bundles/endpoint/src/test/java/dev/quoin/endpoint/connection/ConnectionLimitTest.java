@@ -3,7 +3,6 @@ package dev.quoin.endpoint.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.gocompat.os.OpenFileLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -83,7 +82,7 @@ class ConnectionLimitTest {
     @Test
     void aPlainConnectionCountsHalfAsMuchAsOneWithTls() {
         ConnectionLimit clients = ConnectionLimit.of(
-                        0, 3_608L << 16, () -> 0, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                        0, 3_608L << 16, () -> 0, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
                 .client();
         assertThat(fill(clients, true)).isEqualTo(3_608);
         clients.release(true);
@@ -94,7 +93,7 @@ class ConnectionLimitTest {
     @Test
     void connectionsBorrowTheHeapThatTheKeysDoNotNeed() {
         ConnectionLimit clients = ConnectionLimit.of(
-                        0, 3_608L << 16, () -> 53 << 20, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                        0, 3_608L << 16, () -> 53 << 20, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
                 .client();
         assertThat(fill(clients)).isEqualTo(11_738);
     }
@@ -104,7 +103,7 @@ class ConnectionLimitTest {
         int plain = 12 << 10;
         AtomicLong spare = new AtomicLong(4L * plain);
         ConnectionLimit limit = ConnectionLimit.of(
-                        0, 8L * plain, spare::get, new OpenFileLimits(65_536, 2), new Gate(), () -> Meters.NONE)
+                        0, 8L * plain, spare::get, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
                 .client();
         Listening listening = new Listening();
         limit.applyTo(listening, false);
@@ -129,7 +128,7 @@ class ConnectionLimitTest {
     private static final class Listening extends EmbeddedChannel implements ServerChannel {}
 
     private static ConnectionLimit.Kinds limits(int configured, OpenFileLimits files) {
-        return ConnectionLimit.of(configured, LARGE_HEAP, () -> 0, files, new Gate(), () -> Meters.NONE);
+        return ConnectionLimit.of(configured, LARGE_HEAP, () -> 0, files, () -> Meters.NONE);
     }
 
     /** Returns how many further connections are admitted. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientTls;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.RawHttp2;
 import dev.quoin.itests.support.TestJar;
 import dev.quoin.itests.support.Writers;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
@@ -59,6 +60,7 @@ class LifecycleTest {
             for (int i = 0; i < peers.size(); i++) {
                 builders.add(host.smallMember("m" + i)
                         .peerUrls(peers.get(i))
+                        .clientUrls(Host.freeUrl())
                         .initialCluster(cluster)
                         .flags("--strict-reconfig-check=false", "--election-timeout=3000"));
                 members.add(builders.get(i).start());
@@ -82,11 +84,18 @@ class LifecycleTest {
             }
 
             long id = await(restarted.client().put("k", "w")).getHeader().getMemberId();
-            await(members.get((leader + 1) % 3)
-                    .client()
-                    .call(
-                            ClusterGrpc.getMemberRemoveMethod(),
-                            MemberRemoveRequest.newBuilder().setID(id).build()));
+            try (RawHttp2 connected = new RawHttp2(restarted.clientUrls().get(0).getPort(), 60_000)) {
+                connected.roundTrip();
+                await(members.get((leader + 1) % 3)
+                        .client()
+                        .call(
+                                ClusterGrpc.getMemberRemoveMethod(),
+                                MemberRemoveRequest.newBuilder().setID(id).build()));
+                assertThat(connected.await(RawHttp2.GO_AWAY)).isPresent();
+                assertThat(restarted.failure())
+                        .as("the stop, before which the clients are sent elsewhere")
+                        .isNotDone();
+            }
             assertThat(await(restarted.failure()).isRemoved()).isTrue();
         } finally {
             members.forEach(EmbeddedMember::close);
