@@ -42,7 +42,9 @@
     <module>bundles/lib.log</module>
     <module>bundles/lib.isolated</module>
     <module>bundles/env</module>
+    <module>bundles/os</module>
     <module>bundles/gocompat</module>
+    <module>bundles/common</module>
     <module>bundles/settings</module>
     <module>bundles/raft</module>
     <module>bundles/wal</module>

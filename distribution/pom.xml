@@ -38,7 +38,7 @@
     <!-- One package is embedded; see bnd.bnd. At run time the others come from lib.log and settings. -->
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>

@@ -86,7 +86,7 @@
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
-                <includes>dev.quoin:gocompat,${shaded.libraries}</includes>
+                <includes>dev.quoin:gocompat,dev.quoin:os,${shaded.libraries}</includes>
               </artifactSet>
               <relocations>
                 <relocation>
@@ -110,6 +110,10 @@
                   <shadedPattern>dev.quoin.shaded.gocompat</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>dev.quoin.os</pattern>
+                  <shadedPattern>dev.quoin.shaded.os</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>dev.quoin.client.transport.netty</pattern>
                   <shadedPattern>dev.quoin.shaded.transport</shadedPattern>
                 </relocation>
@@ -131,6 +135,7 @@
                     <include>io/**</include>
                     <include>com/**</include>
                     <include>dev/quoin/gocompat/**</include>
+                    <include>dev/quoin/os/**</include>
                     <include>dev/quoin/client/transport/netty/**</include>
                     <include>META-INF/services/io.grpc.*</include>
                     <include>META-INF/licenses/**</include>
@@ -140,6 +145,12 @@
                 </filter>
                 <filter>
                   <artifact>dev.quoin:gocompat</artifact>
+                  <excludes>
+                    <exclude>META-INF/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>dev.quoin:os</artifact>
                   <excludes>
                     <exclude>META-INF/**</exclude>
                   </excludes>

@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
@@ -87,7 +87,7 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <excludePackageNames>dev.quoin.client.*</excludePackageNames>
+          <excludePackageNames>dev.quoin.client.*:dev.quoin.gocompat.*</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>

@@ -15,6 +15,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>os</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>

@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>

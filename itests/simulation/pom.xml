@@ -174,7 +174,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

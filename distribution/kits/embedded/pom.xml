@@ -39,7 +39,7 @@
     <!-- Only its constants are used, which the compiler inlines. -->
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>

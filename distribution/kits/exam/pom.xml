@@ -37,7 +37,7 @@
     <!-- Embedded; see bnd.bnd. -->
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>

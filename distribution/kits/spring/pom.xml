@@ -28,7 +28,7 @@
     <!-- At run time, the client's jar has the packages that the starter uses. -->
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
@@ -116,8 +116,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- An application does not have it. -->
-          <classpathDependencyExcludes>dev.quoin:gocompat</classpathDependencyExcludes>
+          <!-- An application does not have them. -->
+          <classpathDependencyExcludes>dev.quoin:common,dev.quoin:gocompat,dev.quoin:os</classpathDependencyExcludes>
         </configuration>
       </plugin>
       <plugin>

@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
@@ -128,7 +128,7 @@
       <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Buckets: the vendors' SDKs, all on gocompat's OutboundHttp. -->
+    <!-- Buckets: the vendors' SDKs, all on the OutboundHttp of common. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>

@@ -1,12 +1,12 @@
 package dev.quoin.launcher;
 
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.packaging.CustomDistribution;
 import dev.quoin.launcher.packaging.OwnBundle;
 import dev.quoin.launcher.packaging.Tools;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.quoin.launcher;
 
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.join.Joining;
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.embedded.FurtherBundles;
 import dev.quoin.launcher.embedded.SharedActivators;
 import dev.quoin.launcher.embedded.SharedLibraries;

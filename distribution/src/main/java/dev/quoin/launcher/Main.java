@@ -1,6 +1,6 @@
 package dev.quoin.launcher;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Build;
 import dev.quoin.launcher.flags.Launch;
 import dev.quoin.launcher.flags.LaunchLog;

@@ -1,7 +1,7 @@
 package dev.quoin.launcher;
 
-import dev.quoin.gocompat.os.WindowsArguments;
 import dev.quoin.launcher.process.DnsCache;
+import dev.quoin.os.WindowsArguments;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;

@@ -2,7 +2,7 @@ package dev.quoin.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;

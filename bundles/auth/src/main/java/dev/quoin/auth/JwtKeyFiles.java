@@ -1,7 +1,7 @@
 package dev.quoin.auth;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

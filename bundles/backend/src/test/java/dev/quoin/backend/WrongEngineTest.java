@@ -19,7 +19,7 @@ import dev.quoin.backend.engine.GuardedFactory;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.SystemErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

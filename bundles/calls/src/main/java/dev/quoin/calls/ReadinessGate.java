@@ -2,7 +2,7 @@ package dev.quoin.calls;
 
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.Member;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;

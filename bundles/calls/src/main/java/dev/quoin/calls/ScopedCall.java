@@ -5,7 +5,7 @@ import dev.quoin.api.memory.CallTypes;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Connection;
 import dev.quoin.client.connection.Settings;
 import dev.quoin.client.transport.ChannelSettings;
-import dev.quoin.gocompat.token.TokenFile;
+import dev.quoin.common.token.TokenFile;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.quoin.config;
 
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

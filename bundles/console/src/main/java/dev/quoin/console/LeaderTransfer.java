@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.quoin.api.server.Caller;
-import dev.quoin.gocompat.os.ShellWords;
+import dev.quoin.os.ShellWords;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.net.http.HttpRequest;

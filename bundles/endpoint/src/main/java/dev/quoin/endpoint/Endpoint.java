@@ -2,6 +2,7 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.Spool;
 import dev.quoin.endpoint.connection.TlsAdmission;
@@ -12,8 +13,7 @@ import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpListener;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
-import dev.quoin.gocompat.netty.Gate;
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.os.OpenFileLimits;
 import io.grpc.Server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

@@ -8,7 +8,7 @@ import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallCounters;
 import dev.quoin.calls.CallScopes;
-import dev.quoin.gocompat.netty.Gate;
+import dev.quoin.common.netty.Gate;
 import io.grpc.BindableService;
 import java.io.Flushable;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.ServiceTable;
+import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.netty.Gate;
 
 /**
  * The state that survives when the listeners are reopened.

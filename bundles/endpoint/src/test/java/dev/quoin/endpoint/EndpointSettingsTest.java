@@ -7,9 +7,9 @@ import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
+import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.netty.Gate;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -15,7 +15,7 @@ import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.os.OpenFileLimits;
 import io.grpc.Server;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

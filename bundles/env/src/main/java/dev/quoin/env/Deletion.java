@@ -1,6 +1,6 @@
 package dev.quoin.env;
 
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Path;

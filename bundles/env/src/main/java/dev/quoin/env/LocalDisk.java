@@ -2,9 +2,9 @@ package dev.quoin.env;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.gocompat.os.FileIdentity;
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FileIdentity;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;

@@ -1,7 +1,7 @@
 package dev.quoin.env;
 
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.gocompat.os.FileLocking;
+import dev.quoin.os.FileLocking;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package dev.quoin.env;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.gocompat.os.FileIdentity;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.FileIdentity;
+import dev.quoin.os.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

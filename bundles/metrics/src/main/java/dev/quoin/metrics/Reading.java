@@ -1,6 +1,6 @@
 package dev.quoin.metrics;
 
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.function.DoubleSupplier;
 
 /**

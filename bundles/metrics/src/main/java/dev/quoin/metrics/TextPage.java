@@ -1,6 +1,6 @@
 package dev.quoin.metrics;
 
-import dev.quoin.gocompat.prometheus.MetricsText;
+import dev.quoin.common.prometheus.MetricsText;
 import java.nio.charset.StandardCharsets;
 
 /** Builds a page of metrics, and prints its numbers as Go does, so that the page reads like etcd's. */

@@ -4,7 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.common.datadir.StoreSchema;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

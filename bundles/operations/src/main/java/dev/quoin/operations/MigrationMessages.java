@@ -4,7 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.operations.Step.Amount;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 
 /** The texts that report a store migration to the user. */
 final class MigrationMessages {

@@ -6,7 +6,7 @@ import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Outcome;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

@@ -2,9 +2,9 @@ package dev.quoin.peer;
 
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerTransport;
+import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.PeerPort;
 import dev.quoin.env.SystemClock;
-import dev.quoin.gocompat.netty.Gate;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

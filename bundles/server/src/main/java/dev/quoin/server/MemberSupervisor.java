@@ -2,7 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.admission.ObsoleteData;
 import dev.quoin.server.apply.ConsistentIndex;

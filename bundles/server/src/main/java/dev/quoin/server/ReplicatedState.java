@@ -13,7 +13,7 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.v2store.V2Store;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.access.login.ExternalLogins;
 import dev.quoin.server.access.policy.AbsentAuthStore;
 import dev.quoin.server.access.policy.Authorizer;

@@ -2,7 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.bootstrap.BootException;

@@ -6,7 +6,7 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.shell.commands.TextTable;

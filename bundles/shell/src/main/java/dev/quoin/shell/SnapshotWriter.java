@@ -2,7 +2,7 @@ package dev.quoin.shell;
 
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DigestChannel;
-import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.common.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.quoin.launcher.embedded;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.process.ServerFramework;

@@ -1,8 +1,8 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.FileModes;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.FileModes;
 import dev.quoin.settings.flags.Level;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;

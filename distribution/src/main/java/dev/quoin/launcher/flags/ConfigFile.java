@@ -1,8 +1,8 @@
 package dev.quoin.launcher.flags;
 
 import dev.quoin.gocompat.flags.FlagValueException;
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.os.FailureText;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Kind;
 import dev.quoin.settings.flags.Settings;

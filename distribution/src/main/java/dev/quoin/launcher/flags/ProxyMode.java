@@ -1,6 +1,6 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.settings.flags.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.quoin.launcher.framework;
 
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.quoin.launcher.framework;
 
-import dev.quoin.gocompat.os.FileLocking;
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.os.FileLocking;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.quoin.launcher.framework;
 
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;

@@ -1,12 +1,12 @@
 package dev.quoin.launcher.framework;
 
+import dev.quoin.common.karaf.FeatureFile;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.Feature;
 import dev.quoin.gocompat.flags.Quoted;
-import dev.quoin.gocompat.karaf.FeatureFile;
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
-import dev.quoin.gocompat.karaf.FeatureFile.Feature;
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.os.FailureText;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -2,8 +2,7 @@ package dev.quoin.launcher.offline;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
-import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
@@ -16,6 +15,7 @@ import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.Updates;
 import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LogSettings;
+import dev.quoin.os.SystemFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileVisitOption;

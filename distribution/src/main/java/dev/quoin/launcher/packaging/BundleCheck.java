@@ -1,11 +1,11 @@
 package dev.quoin.launcher.packaging;
 
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.launcher.process.ServerFramework;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

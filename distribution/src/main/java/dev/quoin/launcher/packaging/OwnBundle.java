@@ -1,11 +1,11 @@
 package dev.quoin.launcher.packaging;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.BundleName;
 import dev.quoin.launcher.framework.FeatureList;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

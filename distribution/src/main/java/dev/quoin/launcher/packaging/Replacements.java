@@ -1,6 +1,6 @@
 package dev.quoin.launcher.packaging;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,7 @@
 package dev.quoin.launcher.process;
 
 import dev.quoin.api.endpoint.ServiceRoles;
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
@@ -19,6 +18,7 @@ import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.BundleRefresh;
 import dev.quoin.launcher.update.PluginAdvice;
 import dev.quoin.launcher.update.Updates;
+import dev.quoin.os.FailureText;
 import dev.quoin.settings.update.FallbackJars;
 import java.io.File;
 import java.io.IOException;

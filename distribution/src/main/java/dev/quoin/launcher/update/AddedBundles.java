@@ -1,7 +1,7 @@
 package dev.quoin.launcher.update;
 
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

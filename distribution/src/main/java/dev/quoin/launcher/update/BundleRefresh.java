@@ -1,8 +1,8 @@
 package dev.quoin.launcher.update;
 
-import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.quoin.launcher.update;
 
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.os.FailureText;
 import dev.quoin.settings.update.UpdateNames;
 import java.io.IOException;
 import java.io.InputStream;

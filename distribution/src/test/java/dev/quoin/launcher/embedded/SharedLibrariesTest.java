@@ -2,7 +2,7 @@ package dev.quoin.launcher.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.itests.support.TestJar;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureList;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import dev.quoin.launcher.flags.Refusal;

@@ -3,8 +3,8 @@ package dev.quoin.launcher.framework;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.gocompat.karaf.FeatureFile;
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.flags.Refusal;
 import java.io.IOException;
 import java.nio.charset.Charset;

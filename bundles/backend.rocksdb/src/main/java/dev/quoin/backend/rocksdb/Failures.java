@@ -3,7 +3,7 @@ package dev.quoin.backend.rocksdb;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.NoSpaceException;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.SystemErrors;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;

@@ -1,7 +1,7 @@
 package dev.quoin.backend.rocksdb;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

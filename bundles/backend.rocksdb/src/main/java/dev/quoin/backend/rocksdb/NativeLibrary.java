@@ -1,7 +1,7 @@
 package dev.quoin.backend.rocksdb;
 
 import dev.quoin.api.backend.EngineMissingException;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

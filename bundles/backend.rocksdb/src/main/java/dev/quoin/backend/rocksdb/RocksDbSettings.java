@@ -1,6 +1,6 @@
 package dev.quoin.backend.rocksdb;
 
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.os.OpenFileLimits;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;

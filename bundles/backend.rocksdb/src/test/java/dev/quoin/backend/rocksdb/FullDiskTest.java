@@ -9,7 +9,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.backend.contract.ContractBatch;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.SystemErrors;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,7 +8,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.backend.contract.ContractBatch;
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.os.OpenFileLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

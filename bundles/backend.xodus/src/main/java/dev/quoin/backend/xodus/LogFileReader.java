@@ -1,6 +1,6 @@
 package dev.quoin.backend.xodus;
 
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.os.OpenFileLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

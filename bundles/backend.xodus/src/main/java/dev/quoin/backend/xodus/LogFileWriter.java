@@ -1,9 +1,9 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.DirectoryLock;
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.FileOperations;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.FileOperations;
+import dev.quoin.os.SystemErrors;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

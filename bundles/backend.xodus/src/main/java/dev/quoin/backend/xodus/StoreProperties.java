@@ -1,8 +1,8 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.quoin.backend.buffer;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.quoin.backend.engine;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 

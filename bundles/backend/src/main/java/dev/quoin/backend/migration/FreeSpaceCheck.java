@@ -9,7 +9,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.backend.buffer.WriterWork;
-import dev.quoin.gocompat.text.Advice;
+import dev.quoin.common.errors.Advice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

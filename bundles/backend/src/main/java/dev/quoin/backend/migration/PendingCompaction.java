@@ -3,7 +3,7 @@ package dev.quoin.backend.migration;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.common.datadir.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

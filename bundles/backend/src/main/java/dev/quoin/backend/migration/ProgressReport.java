@@ -2,7 +2,7 @@ package dev.quoin.backend.migration;
 
 import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveProgress.Step;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

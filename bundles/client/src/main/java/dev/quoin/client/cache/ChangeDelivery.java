@@ -7,7 +7,7 @@ import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.reconcile.Failures;
 import dev.quoin.client.reconcile.Store;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;

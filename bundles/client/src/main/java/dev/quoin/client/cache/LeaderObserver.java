@@ -5,7 +5,7 @@ import dev.quoin.client.connection.Promise;
 import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.keys.KeyRange;
 import dev.quoin.client.reconcile.Store;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package dev.quoin.client.cache;
 
 import dev.quoin.client.connection.Backoff;
 import dev.quoin.client.connection.SerialExecutor;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.time.Duration;

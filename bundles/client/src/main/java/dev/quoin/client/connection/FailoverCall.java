@@ -1,6 +1,6 @@
 package dev.quoin.client.connection;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
+import static dev.quoin.common.errors.UnprintableException.printable;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.MessageLite;

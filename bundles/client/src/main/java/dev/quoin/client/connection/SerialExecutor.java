@@ -1,6 +1,6 @@
 package dev.quoin.client.connection;
 
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;

@@ -2,7 +2,7 @@ package dev.quoin.client.lease;
 
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Endpoints;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;

@@ -2,7 +2,7 @@ package dev.quoin.client.lock;
 
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.reconcile.Failures;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.connection.Tokens;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

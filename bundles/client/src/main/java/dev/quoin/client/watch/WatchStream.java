@@ -4,7 +4,7 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.SerialExecutor;
 import dev.quoin.client.progress.StreamProgress;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchCancelRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;

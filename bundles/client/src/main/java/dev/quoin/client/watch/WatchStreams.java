@@ -5,7 +5,7 @@ import dev.quoin.client.connection.Connection;
 import dev.quoin.client.connection.DelayedTask;
 import dev.quoin.client.connection.RetryPolicy;
 import dev.quoin.client.connection.Tokens;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

@@ -2,7 +2,7 @@ package dev.quoin.client.watch;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.keys.Namespace;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;

@@ -1,6 +1,6 @@
 package dev.quoin.deploy.format;
 
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

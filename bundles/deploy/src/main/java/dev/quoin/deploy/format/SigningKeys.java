@@ -2,7 +2,7 @@ package dev.quoin.deploy.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

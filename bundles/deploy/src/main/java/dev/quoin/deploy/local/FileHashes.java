@@ -1,7 +1,7 @@
 package dev.quoin.deploy.local;
 
 import dev.quoin.deploy.format.Sha256;
-import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.os.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,7 +18,7 @@ import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.Inventory;
 import dev.quoin.deploy.rollout.Installation;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

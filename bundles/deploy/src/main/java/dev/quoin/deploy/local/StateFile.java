@@ -2,14 +2,14 @@ package dev.quoin.deploy.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.common.file.AtomicFile;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.rollout.LocalState;
 import dev.quoin.deploy.rollout.StateStore;
-import dev.quoin.gocompat.file.AtomicFile;
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;

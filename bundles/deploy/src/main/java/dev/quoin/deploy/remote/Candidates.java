@@ -11,7 +11,7 @@ import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.local.Inspector;
 import dev.quoin.deploy.rollout.Documents;
 import dev.quoin.deploy.rollout.Trust;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

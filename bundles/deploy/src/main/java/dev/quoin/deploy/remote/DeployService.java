@@ -13,7 +13,7 @@ import dev.quoin.deploy.format.DeployMethods;
 import dev.quoin.deploy.format.Json;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.local.Services;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;

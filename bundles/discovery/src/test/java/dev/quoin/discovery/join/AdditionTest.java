@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.join.JoinSettings;
 import dev.quoin.api.join.Joining;
-import dev.quoin.gocompat.admission.AdmissionPlanner;
+import dev.quoin.common.admission.AdmissionPlanner;
 import dev.quoin.rpc.etcdserverpb.Member;
 import io.grpc.Status;
 import java.util.List;

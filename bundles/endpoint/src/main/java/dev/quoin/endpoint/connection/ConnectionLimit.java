@@ -1,8 +1,8 @@
 package dev.quoin.endpoint.connection;
 
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.gocompat.netty.Gate;
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.common.netty.Gate;
+import dev.quoin.os.OpenFileLimits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;

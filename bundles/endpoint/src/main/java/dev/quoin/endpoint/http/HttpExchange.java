@@ -4,7 +4,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;

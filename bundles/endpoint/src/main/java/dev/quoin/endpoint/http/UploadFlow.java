@@ -3,7 +3,7 @@ package dev.quoin.endpoint.http;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;

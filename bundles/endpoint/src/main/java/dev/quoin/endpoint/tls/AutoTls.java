@@ -1,8 +1,8 @@
 package dev.quoin.endpoint.tls;
 
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.gocompat.x509.SelfSigned;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.quoin.endpoint.tls;
 
-import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.os.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

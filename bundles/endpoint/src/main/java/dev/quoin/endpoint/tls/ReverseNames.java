@@ -1,7 +1,7 @@
 package dev.quoin.endpoint.tls;
 
-import dev.quoin.gocompat.os.SystemFiles;
 import dev.quoin.gocompat.x509.CertificateNames;
+import dev.quoin.os.SystemFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

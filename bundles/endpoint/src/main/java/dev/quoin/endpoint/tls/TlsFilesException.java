@@ -1,6 +1,6 @@
 package dev.quoin.endpoint.tls;
 
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 
 /** A certificate, key or revocation list cannot be read or is invalid. */
 public final class TlsFilesException extends Exception {

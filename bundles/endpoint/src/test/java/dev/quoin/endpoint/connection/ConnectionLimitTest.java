@@ -3,7 +3,7 @@ package dev.quoin.endpoint.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.gocompat.os.OpenFileLimits;
+import dev.quoin.os.OpenFileLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

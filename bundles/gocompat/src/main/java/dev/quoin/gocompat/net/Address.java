@@ -2,7 +2,7 @@ package dev.quoin.gocompat.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.os.SystemFiles;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;

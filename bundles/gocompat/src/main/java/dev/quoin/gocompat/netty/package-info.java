@@ -1,4 +1,4 @@
-/** Netty connections: through an HTTP proxy, and cut as a set. */
+/** Takes Netty's connections through an HTTP proxy, as Go does. */
 @NullMarked
 package dev.quoin.gocompat.netty;
 

@@ -1,6 +1,6 @@
 package dev.quoin.gocompat.pem;
 
-import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.os.SystemFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -19,7 +19,31 @@ import java.util.Set;
 /**
  * Verifies a certificate by the rules of Go's {@code crypto/x509}, so that what etcd accepts is accepted and what it refuses
  * is refused. The JDK's PKIX validator differs in both directions: it looks at a leaf's key usage and Netscape certificate
- * type, and does not look at a trusted CA's dates, constraints or extended key usage. The JDK checks the signatures.
+ * type, and does not look at a trusted CA's dates, constraints or extended key usage. The JDK checks the signatures, and
+ * the native cryptography provider changes none of these rules. A refusal has Go's words.
+ *
+ * <p>It accepts:
+ *
+ * <ul>
+ *   <li>a chain in any order after the first certificate, also with unrelated certificates
+ *   <li>any {@code keyUsage} or {@code nsCertType} in the leaf
+ *   <li>a leaf or an intermediate that is itself in the CA file
+ *   <li>a root of X.509 version 1, or one that is self-signed with SHA-1
+ *   <li>a client certificate without alternative names
+ * </ul>
+ *
+ * <p>It refuses:
+ *
+ * <ul>
+ *   <li>a missing intermediate, or an exceeded path length
+ *   <li>an extended key usage, in any certificate of the chain, that excludes the use
+ *   <li>an expired certificate, also an expired CA
+ *   <li>any other SHA-1 or MD5 signature, or an RSA key below 1,024 bits
+ *   <li>an unknown critical extension, or a name outside a CA's name constraints
+ *   <li>unlike Go, a CA with a critical {@code requireExplicitPolicy}
+ * </ul>
+ *
+ * <p>{@link CertificateNames} matches the server's name, and refuses one that is only in the common name.
  */
 public final class ChainVerifier {
     public static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";

@@ -1,8 +1,8 @@
 package dev.quoin.gocompat.x509;
 
 import dev.quoin.gocompat.asn1.Der;
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

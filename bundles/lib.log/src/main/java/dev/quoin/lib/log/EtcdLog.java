@@ -1,6 +1,6 @@
 package dev.quoin.lib.log;
 
-import static dev.quoin.gocompat.errors.UnprintableException.printable;
+import static dev.quoin.common.errors.UnprintableException.printable;
 
 import java.io.IOException;
 import java.time.Clock;

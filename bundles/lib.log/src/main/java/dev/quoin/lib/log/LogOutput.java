@@ -1,6 +1,6 @@
 package dev.quoin.lib.log;
 
-import dev.quoin.gocompat.os.BlockingOutput;
+import dev.quoin.os.BlockingOutput;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

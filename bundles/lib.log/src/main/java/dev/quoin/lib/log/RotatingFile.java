@@ -1,8 +1,8 @@
 package dev.quoin.lib.log;
 
-import dev.quoin.gocompat.os.FileIdentity;
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FileIdentity;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.quoin.lib.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.gocompat.os.BlockingOutput;
+import dev.quoin.os.BlockingOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

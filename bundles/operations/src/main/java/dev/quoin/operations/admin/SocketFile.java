@@ -2,10 +2,10 @@ package dev.quoin.operations.admin;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.api.operations.SocketPath;
-import dev.quoin.gocompat.os.FileIdentity;
-import dev.quoin.gocompat.os.FileModes;
-import dev.quoin.gocompat.os.FileOperations;
-import dev.quoin.gocompat.os.UnixSockets;
+import dev.quoin.os.FileIdentity;
+import dev.quoin.os.FileModes;
+import dev.quoin.os.FileOperations;
+import dev.quoin.os.UnixSockets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;

@@ -1,7 +1,7 @@
 package dev.quoin.operations.bundles;
 
 import dev.quoin.api.trial.Secrets;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.operations.bundles.ComponentState.Phase;
 import io.grpc.BindableService;
 import java.util.ArrayList;

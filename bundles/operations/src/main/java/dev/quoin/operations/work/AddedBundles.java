@@ -1,8 +1,8 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

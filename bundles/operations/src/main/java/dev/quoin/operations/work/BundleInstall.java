@@ -2,10 +2,10 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.server.Ready;
-import dev.quoin.gocompat.os.ShellWords;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingRequirements;
+import dev.quoin.os.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

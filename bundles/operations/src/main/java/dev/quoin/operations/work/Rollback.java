@@ -1,7 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import org.jspecify.annotations.Nullable;
 
 /** Undoes a change that has failed, and waits for the member. If that fails too, the launcher ends the process. */

@@ -5,7 +5,7 @@ import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Amount;
 import dev.quoin.api.operations.Step.Outcome;
 import dev.quoin.api.trial.Secrets;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
-import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.os.SystemFiles;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.rpc.mvccpb.KeyValue;

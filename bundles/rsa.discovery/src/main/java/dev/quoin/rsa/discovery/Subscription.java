@@ -1,7 +1,7 @@
 package dev.quoin.rsa.discovery;
 
 import dev.quoin.client.Keys;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

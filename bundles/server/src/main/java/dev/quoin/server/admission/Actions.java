@@ -6,7 +6,7 @@ import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.config.MembershipFiles;

@@ -1,7 +1,7 @@
 package dev.quoin.server.admission;
 
-import dev.quoin.gocompat.datadir.DataLayout;
-import dev.quoin.gocompat.os.ShellWords;
+import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.os.ShellWords;
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.View.Mode;
 import dev.quoin.server.membership.ClusterMember;

@@ -4,7 +4,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.raft.Rafts;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Mode;

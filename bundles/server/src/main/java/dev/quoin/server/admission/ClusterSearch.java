@@ -1,6 +1,6 @@
 package dev.quoin.server.admission;
 
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.ClusterLookup;

@@ -1,7 +1,7 @@
 package dev.quoin.server.admission;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.View.Mode;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.config.DataDirectory;

@@ -3,7 +3,7 @@ package dev.quoin.server.admission;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.v2store.V2Store;
-import dev.quoin.gocompat.admission.Silences;
+import dev.quoin.common.admission.Silences;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Link;

@@ -3,7 +3,7 @@ package dev.quoin.server.admission;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.Removal;

@@ -1,6 +1,6 @@
 package dev.quoin.server.admission;
 
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.PeerSurvey.Kind;
 import dev.quoin.server.admission.View.Fact;

@@ -1,6 +1,6 @@
 package dev.quoin.server.admission;
 
-import static dev.quoin.gocompat.admission.AdmissionPlanner.LOST_AFTER;
+import static dev.quoin.common.admission.AdmissionPlanner.LOST_AFTER;
 
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.View.Fact;

@@ -6,7 +6,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.raft.ConfState;
-import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.server.membership.MembershipJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

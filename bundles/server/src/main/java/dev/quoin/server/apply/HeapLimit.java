@@ -6,7 +6,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.v2store.V2Store;
-import dev.quoin.gocompat.text.Advice;
+import dev.quoin.common.errors.Advice;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import java.util.List;

@@ -17,7 +17,7 @@ import dev.quoin.api.wal.SalvagedLog;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.api.wal.WriteAheadLog;
-import dev.quoin.gocompat.os.ShellWords;
+import dev.quoin.os.ShellWords;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;

@@ -2,7 +2,7 @@ package dev.quoin.server.bootstrap;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.quoin.server.concurrent;
 
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.function.Consumer;
 
 /**

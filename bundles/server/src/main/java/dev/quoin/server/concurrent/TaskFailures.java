@@ -1,6 +1,6 @@
 package dev.quoin.server.concurrent;
 
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 

@@ -1,6 +1,6 @@
 package dev.quoin.server.concurrent;
 
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.quoin.server.config;
 
-import static dev.quoin.gocompat.datadir.DataLayout.DEPARTURE;
-import static dev.quoin.gocompat.datadir.DataLayout.FORCED;
-import static dev.quoin.gocompat.datadir.DataLayout.FORKS;
-import static dev.quoin.gocompat.datadir.DataLayout.FOUNDERS;
-import static dev.quoin.gocompat.datadir.DataLayout.JOINING;
-import static dev.quoin.gocompat.datadir.DataLayout.LISTED_AS;
-import static dev.quoin.gocompat.datadir.DataLayout.NEW_ID;
-import static dev.quoin.gocompat.datadir.DataLayout.OTHER_HISTORY;
+import static dev.quoin.common.datadir.DataLayout.DEPARTURE;
+import static dev.quoin.common.datadir.DataLayout.FORCED;
+import static dev.quoin.common.datadir.DataLayout.FORKS;
+import static dev.quoin.common.datadir.DataLayout.FOUNDERS;
+import static dev.quoin.common.datadir.DataLayout.JOINING;
+import static dev.quoin.common.datadir.DataLayout.LISTED_AS;
+import static dev.quoin.common.datadir.DataLayout.NEW_ID;
+import static dev.quoin.common.datadir.DataLayout.OTHER_HISTORY;
 
 import com.google.gson.Gson;
 import dev.quoin.api.env.Disk;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;

@@ -1,6 +1,6 @@
 package dev.quoin.server.config;
 
-import dev.quoin.gocompat.os.ShellWords;
+import dev.quoin.os.ShellWords;
 import java.util.List;
 
 /** Words the advice to run {@code etcdutl rebuild}. The command ends the text, so that it can be copied. */

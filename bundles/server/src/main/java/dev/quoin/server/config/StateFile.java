@@ -1,11 +1,11 @@
 package dev.quoin.server.config;
 
-import static dev.quoin.gocompat.datadir.DataLayout.FENCED;
-import static dev.quoin.gocompat.datadir.DataLayout.JOINED;
-import static dev.quoin.gocompat.datadir.DataLayout.OWED;
-import static dev.quoin.gocompat.datadir.DataLayout.REBUILT;
-import static dev.quoin.gocompat.datadir.DataLayout.STATE;
-import static dev.quoin.gocompat.datadir.DataLayout.UPGRADED;
+import static dev.quoin.common.datadir.DataLayout.FENCED;
+import static dev.quoin.common.datadir.DataLayout.JOINED;
+import static dev.quoin.common.datadir.DataLayout.OWED;
+import static dev.quoin.common.datadir.DataLayout.REBUILT;
+import static dev.quoin.common.datadir.DataLayout.STATE;
+import static dev.quoin.common.datadir.DataLayout.UPGRADED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.env.Disk;

@@ -9,7 +9,7 @@ import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.StoredWalk;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.raft.RaftLoop;

@@ -6,7 +6,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.common.datadir.StoreSchema;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

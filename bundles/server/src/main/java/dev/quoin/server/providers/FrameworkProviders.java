@@ -4,7 +4,7 @@ import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.providers.ProviderChange;
 import dev.quoin.api.providers.Providers;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -1,8 +1,8 @@
 package dev.quoin.server.providers;
 
 import com.google.gson.Gson;
-import dev.quoin.gocompat.datadir.DataLayout;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

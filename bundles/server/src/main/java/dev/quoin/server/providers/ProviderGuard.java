@@ -1,7 +1,7 @@
 package dev.quoin.server.providers;
 
 import dev.quoin.api.wal.WriteAheadLogs;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

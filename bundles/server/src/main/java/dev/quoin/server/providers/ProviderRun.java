@@ -4,7 +4,7 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.wal.WriteAheadLogs;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.config.DataDirectory;

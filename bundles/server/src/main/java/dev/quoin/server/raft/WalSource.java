@@ -6,7 +6,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotSource;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.io.IOException;
 import java.util.ArrayList;

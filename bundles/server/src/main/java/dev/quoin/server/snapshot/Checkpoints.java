@@ -7,7 +7,7 @@ import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.DigestChannel;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

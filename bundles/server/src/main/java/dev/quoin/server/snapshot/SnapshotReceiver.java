@@ -4,7 +4,7 @@ import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.raft.RaftLoop;

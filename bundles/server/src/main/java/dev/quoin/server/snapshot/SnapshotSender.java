@@ -12,7 +12,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.raft.RaftLoop;

@@ -8,7 +8,7 @@ import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.wal.SnapshotMark;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;

@@ -1,7 +1,7 @@
 package dev.quoin.server.status;
 
 import dev.quoin.api.status.StatusSource;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.concurrent.CompletableFuture;
 

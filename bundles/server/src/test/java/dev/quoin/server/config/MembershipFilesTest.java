@@ -2,8 +2,8 @@ package dev.quoin.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.env.fixture.CrashableDisk;
-import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.server.config.MembershipFiles.Departure;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.quoin.settings.update;
 
-import dev.quoin.gocompat.file.AtomicFile;
-import dev.quoin.gocompat.os.FileOperations;
+import dev.quoin.common.file.AtomicFile;
+import dev.quoin.os.FileOperations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

@@ -6,7 +6,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.gocompat.json.JsonOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

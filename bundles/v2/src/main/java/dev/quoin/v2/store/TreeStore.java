@@ -9,7 +9,7 @@ import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
-import dev.quoin.gocompat.text.Advice;
+import dev.quoin.common.errors.Advice;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.http.HttpError;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.calls.member.Statuses;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;

@@ -1,7 +1,7 @@
 package dev.quoin.embedded;
 
 import dev.quoin.client.Client;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;

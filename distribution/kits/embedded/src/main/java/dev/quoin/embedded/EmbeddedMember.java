@@ -2,7 +2,7 @@ package dev.quoin.embedded;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

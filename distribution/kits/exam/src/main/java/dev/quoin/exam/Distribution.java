@@ -1,9 +1,9 @@
 package dev.quoin.exam;
 
+import dev.quoin.common.karaf.FeatureFile;
+import dev.quoin.common.karaf.FeatureFile.BundleEntry;
+import dev.quoin.common.karaf.FeatureFile.Feature;
 import dev.quoin.gocompat.flags.Spaces;
-import dev.quoin.gocompat.karaf.FeatureFile;
-import dev.quoin.gocompat.karaf.FeatureFile.BundleEntry;
-import dev.quoin.gocompat.karaf.FeatureFile.Feature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.quoin.spring;
 
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

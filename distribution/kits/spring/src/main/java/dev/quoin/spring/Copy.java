@@ -1,6 +1,6 @@
 package dev.quoin.spring;
 
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.gocompat.net.MemberList;

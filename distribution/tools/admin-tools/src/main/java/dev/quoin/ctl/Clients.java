@@ -1,6 +1,6 @@
 package dev.quoin.ctl;
 
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import io.grpc.Status;
 import java.util.Objects;
 

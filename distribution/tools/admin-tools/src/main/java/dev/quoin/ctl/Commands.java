@@ -1,7 +1,7 @@
 package dev.quoin.ctl;
 
-import dev.quoin.gocompat.os.BlockingOutput;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.BlockingOutput;
+import dev.quoin.os.FailureText;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.FileDescriptor;

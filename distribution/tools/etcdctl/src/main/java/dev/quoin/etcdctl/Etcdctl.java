@@ -5,8 +5,8 @@ import dev.quoin.etcdctl.cli.Terminal;
 import dev.quoin.etcdctl.cli.Utf8;
 import dev.quoin.etcdctl.v2.V2Commands;
 import dev.quoin.etcdctl.v3.V3Commands;
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.gocompat.pem.Certificates;
+import dev.quoin.os.FailureText;
 import java.util.List;
 import java.util.logging.LogManager;
 

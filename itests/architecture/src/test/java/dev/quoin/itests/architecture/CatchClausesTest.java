@@ -28,14 +28,18 @@ final class CatchClausesTest {
             entry("grpc/UnreadOutput", "MethodHandle.invokeExact declares Throwable."),
             entry("concurrent/ThreadSerialExecutor", "Whatever ends the Raft or apply thread must stop the member."),
             entry("apply/EntryApplier", "Whatever ends an entry must abort its transaction."),
-            entry("work/ThreadWorkers", "Its threads must survive, and the bundle does not embed gocompat."),
-            entry("mvcc/CompactionQueue", "It must end a compaction's future, and the bundle does not embed gocompat."),
-            entry("watch/CatchUp", "It must end the watchers of a round, and the bundle does not embed gocompat."),
-            entry("limits/MemberLimits", "Its periodic task must survive, and the bundle does not embed gocompat."),
+            entry("work/ThreadWorkers", "Its threads must survive, and the bundle does not embed SafeCaller."),
+            entry(
+                    "mvcc/CompactionQueue",
+                    "It must end a compaction's future, and the bundle does not embed SafeCaller."),
+            entry("watch/CatchUp", "It must end the watchers of a round, and the bundle does not embed SafeCaller."),
+            entry("limits/MemberLimits", "Its periodic task must survive, and the bundle does not embed SafeCaller."),
             entry("runtime/OwnThread", "It hands whatever was thrown, unchanged, to the thread that waits."),
             entry("runtime/RecordCaches", "The JDK's method that it calls declares Throwable."),
-            entry("embedded/JoinTransport", "It runs the host's client settings, and the kit does not embed gocompat."),
-            entry("embedded/Slf4jLogger", "It calls the host's appenders, and the kit does not embed gocompat."));
+            entry(
+                    "embedded/JoinTransport",
+                    "It runs the host's client settings, and the kit does not embed SafeCaller."),
+            entry("embedded/Slf4jLogger", "It calls the host's appenders, and the kit does not embed SafeCaller."));
 
     @Test
     void onlyTheListedClassesCatchThrowable() throws IOException {

@@ -33,22 +33,24 @@ final class ClassesTest {
             "dev.quoin.calls.lease",
             "dev.quoin.calls.member",
             "dev.quoin.client.progress",
-            "dev.quoin.gocompat.admission",
+            "dev.quoin.common.admission",
+            "dev.quoin.common.errors",
+            "dev.quoin.common.file",
+            "dev.quoin.common.http",
+            "dev.quoin.common.karaf",
+            "dev.quoin.common.netty",
+            "dev.quoin.common.prometheus",
+            "dev.quoin.common.token",
             "dev.quoin.gocompat.asn1",
             "dev.quoin.gocompat.errors",
-            "dev.quoin.gocompat.file",
             "dev.quoin.gocompat.flags",
-            "dev.quoin.gocompat.http",
             "dev.quoin.gocompat.json",
-            "dev.quoin.gocompat.karaf",
             "dev.quoin.gocompat.net",
-            "dev.quoin.gocompat.os",
-            "dev.quoin.gocompat.text",
-            "dev.quoin.gocompat.token",
-            "dev.quoin.gocompat.pem",
-            "dev.quoin.gocompat.prometheus",
             "dev.quoin.gocompat.netty",
-            "dev.quoin.gocompat.x509");
+            "dev.quoin.gocompat.pem",
+            "dev.quoin.gocompat.text",
+            "dev.quoin.gocompat.x509",
+            "dev.quoin.os");
 
     private static final Map<String, JavaClasses> READ = new HashMap<>();
 
@@ -126,7 +128,7 @@ final class ClassesTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
-                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|deploy\\.format|etcdctl\\.cli|shell\\.commands|server\\.offline)\\.).*")
+                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|common|gocompat|os|kubernetes|deploy\\.format|etcdctl\\.cli|shell\\.commands|server\\.offline)\\.).*")
                 .check(classesOf(BuiltBundle.of("ctl")));
     }
 

@@ -191,7 +191,7 @@ final class ManifestTest {
         if (!module.equals("backend.mvstore")) {
             assertThat(bundle.imports()).noneMatch(name -> name.startsWith("org.h2"));
         }
-        if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc", "gocompat")
+        if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc", "gocompat", "common")
                 .contains(module)) {
             // v3 asks on which event loop it is, to answer there.
             boolean edge = Set.of("v3", "v3.gateway", "calls").contains(module);

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What differs between operating systems is decided in {@code dev.quoin.gocompat.os} alone. */
+/** What differs between operating systems is decided in {@code dev.quoin.os} alone. */
 final class PortabilityTest {
-    private static final String THE_PLACE = "/dev/quoin/gocompat/os/";
+    private static final String THE_PLACE = "/dev/quoin/os/";
 
     /** The operator runs only in Linux containers, and examples cannot use our private packages. */
     private static final Pattern PRODUCT = Pattern.compile("bundles/.*|distribution/(?!tools/operator/|examples/).*");
@@ -70,7 +70,7 @@ final class PortabilityTest {
                         .filter(path -> !path.toString().contains(THE_PLACE))
                         .filter(path -> !rule.exceptions()
                                 .contains(path.getFileName().toString().replace(".java", ""))))
-                .as("the sources that must use dev.quoin.gocompat.os: %s", rule.replacement())
+                .as("the sources that must use dev.quoin.os: %s", rule.replacement())
                 .isEmpty();
     }
 }

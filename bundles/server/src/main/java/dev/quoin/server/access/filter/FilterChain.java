@@ -9,7 +9,7 @@ import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.access.filter.FilterTable.Link;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.util.List;

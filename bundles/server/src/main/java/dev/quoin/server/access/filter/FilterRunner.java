@@ -5,7 +5,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.gocompat.errors.SafeCaller;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.time.Duration;
 import java.util.ArrayDeque;

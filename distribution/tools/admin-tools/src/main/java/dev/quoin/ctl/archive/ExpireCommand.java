@@ -9,7 +9,7 @@ import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.ManifestFiles;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

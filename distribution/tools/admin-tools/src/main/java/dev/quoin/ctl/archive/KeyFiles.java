@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.store.RefusedException;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

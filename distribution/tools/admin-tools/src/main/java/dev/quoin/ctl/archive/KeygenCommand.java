@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.encryption.PublicKey;
+import dev.quoin.common.file.AtomicFile;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.gocompat.file.AtomicFile;
-import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.os.FileModes;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;

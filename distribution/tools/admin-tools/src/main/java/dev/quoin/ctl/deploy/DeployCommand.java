@@ -2,12 +2,12 @@ package dev.quoin.ctl.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.common.file.AtomicFile;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.SigningKeys;
-import dev.quoin.gocompat.file.AtomicFile;
-import dev.quoin.gocompat.os.FileModes;
+import dev.quoin.os.FileModes;
 import dev.quoin.shell.commands.QuoinCommand;
 import java.io.BufferedReader;
 import java.io.IOException;

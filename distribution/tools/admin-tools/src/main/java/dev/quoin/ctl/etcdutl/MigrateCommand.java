@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.raft.Entry;
+import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
-import dev.quoin.gocompat.datadir.StoreSchema;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;

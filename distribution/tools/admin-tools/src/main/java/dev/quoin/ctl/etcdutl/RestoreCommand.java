@@ -1,9 +1,9 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.gocompat.datadir.StoreSchema;
 import dev.quoin.server.offline.NewCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
-import dev.quoin.gocompat.datadir.StoreSchema;
+import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package dev.quoin.ctl.offline;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import dev.quoin.gocompat.datadir.DataLayout;
-import dev.quoin.gocompat.os.FileIdentity;
+import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.os.FileIdentity;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.quoin.ctl.quoin;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.SystemFiles;
-import dev.quoin.gocompat.os.UnixSockets;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.SystemFiles;
+import dev.quoin.os.UnixSockets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;

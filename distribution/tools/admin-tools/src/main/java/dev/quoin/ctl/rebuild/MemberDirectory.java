@@ -2,8 +2,8 @@ package dev.quoin.ctl.rebuild;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredSnapshot;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.quoin.ctl.rebuild;
 
 import dev.quoin.api.wal.WalException;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.ctl.rebuild.RunningCluster.Source;
-import dev.quoin.gocompat.datadir.DataLayout;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.quoin.ctl.training;
 
-import dev.quoin.gocompat.os.FailureText;
-import dev.quoin.gocompat.os.FileOperations;
 import dev.quoin.gocompat.x509.SelfSigned;
+import dev.quoin.os.FailureText;
+import dev.quoin.os.FileOperations;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

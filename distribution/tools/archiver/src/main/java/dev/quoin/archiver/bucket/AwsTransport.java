@@ -1,7 +1,7 @@
 package dev.quoin.archiver.bucket;
 
-import dev.quoin.gocompat.http.OutboundHttp;
-import dev.quoin.gocompat.http.OutboundResponse;
+import dev.quoin.common.http.OutboundHttp;
+import dev.quoin.common.http.OutboundResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import software.amazon.awssdk.http.AbortableInputStream;

@@ -1,6 +1,6 @@
 package dev.quoin.archiver.bucket;
 
-import dev.quoin.gocompat.http.OutboundHttp;
+import dev.quoin.common.http.OutboundHttp;
 import java.time.Duration;
 
 /**

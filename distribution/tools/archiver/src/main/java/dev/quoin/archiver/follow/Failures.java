@@ -1,7 +1,7 @@
 package dev.quoin.archiver.follow;
 
 import dev.quoin.api.env.Clock;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;

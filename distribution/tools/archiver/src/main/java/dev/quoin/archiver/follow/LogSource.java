@@ -2,7 +2,7 @@ package dev.quoin.archiver.follow;
 
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.client.Client;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import io.grpc.CallOptions;

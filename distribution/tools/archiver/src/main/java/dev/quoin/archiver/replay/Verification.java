@@ -14,7 +14,7 @@ import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.archiver.store.Timeline;
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;

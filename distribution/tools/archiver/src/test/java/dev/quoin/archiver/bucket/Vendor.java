@@ -4,7 +4,7 @@ import com.azure.storage.blob.BlobServiceClientBuilder;
 import com.azure.storage.common.StorageSharedKeyCredential;
 import com.google.auth.oauth2.AccessToken;
 import com.google.auth.oauth2.GoogleCredentials;
-import dev.quoin.gocompat.http.OutboundHttp;
+import dev.quoin.common.http.OutboundHttp;
 import dev.quoin.itests.support.http.MockAzure;
 import dev.quoin.itests.support.http.MockBucket;
 import dev.quoin.itests.support.http.MockGcs;

@@ -3,7 +3,7 @@ package dev.quoin.etcdctl.cli;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.client.ClientTls;
-import dev.quoin.gocompat.token.TokenFile;
+import dev.quoin.common.token.TokenFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.quoin.etcdctl.cli;
 
-import dev.quoin.gocompat.os.ToolCommand;
+import dev.quoin.os.ToolCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

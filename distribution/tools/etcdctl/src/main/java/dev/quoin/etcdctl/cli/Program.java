@@ -1,8 +1,8 @@
 package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.gocompat.os.SystemFiles;
-import dev.quoin.gocompat.os.WindowsArguments;
+import dev.quoin.os.SystemFiles;
+import dev.quoin.os.WindowsArguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

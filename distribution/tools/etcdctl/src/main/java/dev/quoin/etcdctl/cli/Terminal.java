@@ -2,9 +2,9 @@ package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.release.Releases;
-import dev.quoin.gocompat.os.BlockingInput;
-import dev.quoin.gocompat.os.BlockingOutput;
-import dev.quoin.gocompat.os.SystemErrors;
+import dev.quoin.os.BlockingInput;
+import dev.quoin.os.BlockingOutput;
+import dev.quoin.os.SystemErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,7 +1,7 @@
 package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.gocompat.os.SystemFiles;
+import dev.quoin.os.SystemFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

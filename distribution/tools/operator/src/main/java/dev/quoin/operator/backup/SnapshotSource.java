@@ -1,9 +1,9 @@
 package dev.quoin.operator.backup;
 
 import dev.quoin.client.Client;
-import dev.quoin.gocompat.os.FailureText;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
+import dev.quoin.os.FailureText;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;

@@ -1,6 +1,6 @@
 package dev.quoin.operator.restore;
 
-import dev.quoin.gocompat.datadir.DataLayout;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,6 @@
 package dev.quoin.operator.runtime;
 
-import dev.quoin.gocompat.prometheus.MetricsText;
+import dev.quoin.common.prometheus.MetricsText;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -1,6 +1,6 @@
 package dev.quoin.operator.storage;
 
-import dev.quoin.gocompat.os.FailureText;
+import dev.quoin.os.FailureText;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

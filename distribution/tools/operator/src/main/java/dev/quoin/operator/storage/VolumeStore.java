@@ -1,7 +1,7 @@
 package dev.quoin.operator.storage;
 
 import dev.quoin.archiver.store.ArchiveStore;
-import dev.quoin.gocompat.file.AtomicFile;
+import dev.quoin.common.file.AtomicFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

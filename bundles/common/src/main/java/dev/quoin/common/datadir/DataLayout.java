@@ -1,0 +1,78 @@
+package dev.quoin.common.datadir;
+
+/**
+ * The names in a data directory. {@code bundles/server/DATA-DIRECTORY.md} has the files' formats. All are compile-time constants, so a
+ * module that uses only them need not embed this class.
+ */
+public final class DataLayout {
+    /** The directory below {@code --data-dir} that holds all of a member's files. */
+    public static final String MEMBER = "member";
+
+    /** Where {@link #MEMBER} is moved when the member joins anew. */
+    public static final String SET_ASIDE = MEMBER + ".set-aside";
+
+    /** Where a rebuild keeps the data that it replaces. The index of the fetched database follows, in decimal digits. */
+    public static final String BEFORE_REBUILD = MEMBER + ".before-rebuild-";
+
+    /** The file below {@code --data-dir} by which an operator has a member of {@code --members} continue alone. */
+    public static final String FORCE_REQUEST = "force-new-cluster";
+
+    /** The directory of the log below {@link #MEMBER}, unless there is a {@code --wal-dir}. */
+    public static final String WAL = "wal";
+
+    /** The directory below {@link #MEMBER} that holds the snapshots, the backend and the files that follow. */
+    public static final String SNAP = "snap";
+
+    /** The bbolt file of etcd. */
+    public static final String ETCD_DATABASE = "db";
+
+    /** The directory of the backend, on any engine. */
+    public static final String BACKEND = "backend";
+
+    /** The file in {@link #BACKEND} that names the store in use. */
+    public static final String BACKEND_MARKER = "active";
+
+    /** The end of a checkpoint's name, which begins with its index in 16 hexadecimal digits. */
+    public static final String CHECKPOINT_SUFFIX = ".checkpoint";
+
+    /** Matches the name of a checkpoint. */
+    public static final String CHECKPOINT_PATTERN = "[0-9a-f]{16}\\" + CHECKPOINT_SUFFIX;
+
+    /** Another member's database, which {@code etcdutl rebuild} has fetched. */
+    public static final String FETCHED_DATABASE = "rebuild.db";
+
+    /** What the member appends to the name of a {@link #FETCHED_DATABASE} that it cannot use. */
+    public static final String REFUSED_SUFFIX = ".refused";
+
+    /** Says that the member's log contradicts its cluster's. */
+    public static final String OTHER_HISTORY = "other-history";
+
+    public static final String KEPT_INDEX = "index";
+    public static final String STATE = "state";
+    public static final String PROVIDERS = "providers";
+    public static final String JOINED = "joined";
+    public static final String NEW_ID = "new-id";
+    public static final String FOUNDERS = "founders";
+    public static final String JOINING = "joining";
+    public static final String DEPARTURE = "departure";
+    public static final String FORCED = "forced";
+    public static final String FORKS = "forks";
+    public static final String LISTED_AS = "listed-as";
+
+    // Builds before 1.0.0 have these four in place of the state file.
+    public static final String FENCED = "fenced";
+    public static final String OWED = "owed";
+    public static final String REBUILT = "rebuilt";
+    public static final String UPGRADED = "upgraded";
+
+    /** The content of {@link #DEPARTURE} before an embedded member asks for its removal. */
+    public static final String LEAVING = "leaving";
+
+    /** The content of {@link #DEPARTURE} after that removal. */
+    public static final String LEFT = "left";
+
+    /** What an operator writes to {@link #DEPARTURE}, so that the member sets its data aside at its next start. */
+    public static final String GIVEN_UP = "given-up";
+
+    private DataLayout() {}
+}

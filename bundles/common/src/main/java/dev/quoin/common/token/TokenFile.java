@@ -1,0 +1,35 @@
+package dev.quoin.common.token;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads a bearer token from a file that another program replaces, such as a projected volume of Kubernetes. */
+public final class TokenFile {
+    private static final int BYTES_MAX = 64 << 10;
+
+    private TokenFile() {}
+
+    /** Returns the token without surrounding white space. An exception names the file, and never quotes its content. */
+    public static String read(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new IOException(file + " is not a readable regular file");
+        }
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(BYTES_MAX + 1);
+        }
+        // Windows PowerShell redirects output as UTF-16, with a byte order mark.
+        boolean utf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
+        String token =
+                new String(bytes, utf16 ? UTF_16 : UTF_8).replace("\uFEFF", "").strip();
+        if (bytes.length > BYTES_MAX || !token.matches("[!-~]+")) {
+            throw new IOException(file + " does not hold one token of at most 64 KiB");
+        }
+        return token;
+    }
+}

@@ -1,5 +1,0 @@
-/** Names what a member stores, for the member itself and for the tools and kits that open its data directory. */
-@NullMarked
-package dev.quoin.gocompat.datadir;
-
-import org.jspecify.annotations.NullMarked;

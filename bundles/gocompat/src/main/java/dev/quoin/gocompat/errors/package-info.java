@@ -1,5 +1,0 @@
-/** Exceptions that plugins and applications throw. */
-@NullMarked
-package dev.quoin.gocompat.errors;
-
-import org.jspecify.annotations.NullMarked;

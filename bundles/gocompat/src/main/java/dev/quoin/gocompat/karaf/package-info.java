@@ -1,5 +1,0 @@
-/** Karaf's features files, which the launcher and the Pax Exam option read without Karaf. */
-@NullMarked
-package dev.quoin.gocompat.karaf;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Prometheus's text format, for the metrics of the member, the archiver and the operator. */
-@NullMarked
-package dev.quoin.gocompat.prometheus;
-
-import org.jspecify.annotations.NullMarked;
