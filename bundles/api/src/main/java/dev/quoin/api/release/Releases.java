@@ -10,11 +10,11 @@ public final class Releases {
     /** The version announced at compatibility level 3.4. */
     public static final String V3_4 = "3.4.23";
     /** The version announced at compatibility level 3.5. */
-    public static final String V3_5 = "3.5.36";
+    public static final String V3_5 = "3.5.37";
     /** The version announced at compatibility level 3.6. */
-    public static final String V3_6 = "3.6.17";
+    public static final String V3_6 = "3.6.18";
     /** The version announced at compatibility level 3.7. */
-    public static final String V3_7 = "3.7.4";
+    public static final String V3_7 = "3.7.5";
 
     private Releases() {}
 }
