@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * What a failed sync was to bring to the disk. The kernel goes on to show it, also to the next process, and leaves it out of
- * later syncs. Only writing it again mends that: otherwise all that is acknowledged from then on would be lost behind it with
- * the machine's power.
+ * Rewrites the end of a segment, so that the next fsync includes data that a failed fsync has not written.
  *
- * <p>The writer syncs so often that no more than the last {@link SegmentWriter#UNSYNCED_BYTES_MAX} bytes can be concerned.
+ * <p>After a failed fsync, the kernel keeps the unwritten pages in its page cache but marks them as clean. Reads return their data, also
+ * in a later process, but no later fsync writes them. A power loss would then leave a gap in the log, and the entries that were
+ * acknowledged after the gap would be lost. Writing the same bytes again marks the pages as dirty.
+ *
+ * <p>The writer syncs at least every {@link SegmentWriter#UNSYNCED_BYTES_MAX} bytes, so only that many bytes need to be rewritten.
  */
 final class LostWrites {
 
@@ -18,7 +20,7 @@ final class LostWrites {
 
     private LostWrites() {}
 
-    /** Writes the last bytes up to {@code end} as they read, for the next sync. */
+    /** Reads the last bytes before {@code end} and writes them back unchanged. The caller must then sync the file. */
     static void writeAgain(DiskFile file, long end) throws IOException {
         long start = Math.max(0, end - SegmentWriter.UNSYNCED_BYTES_MAX)
                 / SegmentWriter.PAGE_BYTES

@@ -88,7 +88,7 @@ public final class Reconciler {
     /** Restores the configurations from the member's own copy. The launcher has restored the bundles. */
     public void start() {
         Restart restart = new Restart(store.get(), installation.process());
-        death = restart.followsDeath() ? restart.death() : "";
+        death = restart.wasInterrupted() ? restart.interruptionReason() : "";
         restoreConfigurations();
     }
 

@@ -7,36 +7,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a member finds when the bundle {@code deploy} starts, in the run of the process that {@code process} identifies. */
+/**
+ * Examines a member's recorded state when the bundle {@code deploy} starts: it detects a change that was interrupted by the end of the
+ * process, and restores the configurations.
+ *
+ * @param process identifies the current run of the member's process
+ */
 record Restart(LocalState state, String process) {
-    /** Returns whether the last process ended during a change, so that the launcher has put the fallback's jars in place. */
-    boolean followsDeath() {
+    /** Returns whether the previous process exited during a change. The launcher has then installed the fallback's jars. */
+    boolean wasInterrupted() {
         String earlier = state.intent().turn().process();
         return !earlier.isEmpty() && !earlier.equals(process);
     }
 
-    String death() {
+    /** Returns the reason with which the interrupted change fails the rollout. */
+    String interruptionReason() {
         String step = state.intent().step();
-        return "its process ended in its turn" + (step.isEmpty() ? "" : ", during \"" + step + "\"") + "; see its log";
+        return "its process exited while it was applying the deployment"
+                + (step.isEmpty() ? "" : ", during \"" + step + "\"") + "; see its log";
     }
 
     /** Writes the configurations that belong to the installed jars. */
     void configure(Installation installation) throws DeployException {
         LocalState.Intent intent = state.intent();
         if (intent.turn().process().equals(process)) {
-            // An update has restarted only this bundle, and Config Admin has kept them.
+            // An update has restarted only this bundle, and Config Admin has kept the configurations.
             return;
         }
         Map<String, Map<String, Setting>> all = new TreeMap<>(state.running().configurations());
-        if (followsDeath()) {
+        if (wasInterrupted()) {
             all.putAll(intent.turn().fallback().configurations());
             if (!intent.target().engine().equals(state.running().engine())
                     && !intent.step().equals(LocalChange.CONFIGURE)) {
-                // The store may be on a new engine, whose bundle has then stayed.
+                // Also configure the target's engine: if the store was already switched, that engine's bundle has
+                // stayed installed.
                 intent.target().configurations().forEach(all::putIfAbsent);
             }
         } else if (!intent.step().isEmpty() && !intent.step().equals(LocalChange.CONFIGURE)) {
-            // Release 1.1.0 wrote all configurations first.
+            // Release 1.1.0 began this change, and wrote all of the target's configurations in its first step.
             all.putAll(intent.target().configurations());
         }
         Content content = new Content(List.of(), all, List.of(), "");

@@ -25,7 +25,7 @@ final class BadPluginSimulationTest {
     private enum Fault {
         FAILS_ON_REQUESTS("it fails on a request"),
         HANGS("a thread hangs"),
-        DIES_AND_RESTARTS("its process ended in its turn"),
+        DIES_AND_RESTARTS("its process exited while it was applying the deployment"),
         DIES("it stopped answering in its turn"),
         DIES_AND_IS_REMOVED("it was removed from the cluster in its turn");
 

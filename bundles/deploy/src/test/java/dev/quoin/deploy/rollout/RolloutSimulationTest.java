@@ -89,7 +89,7 @@ final class RolloutSimulationTest {
             cluster.settle();
             LocalState end = cluster.any().get();
             Content reached = end.outcome() == Outcome.FAILED ? FIRST : SECOND;
-            assertThat(end.failure()).matches("|m.: (its process ended in|it restarted after) its turn.*");
+            assertThat(end.failure()).matches("|m.: (its process exited while|it restarted after its turn).*");
             requireEnd(cluster, reached, end.outcome());
             cluster.add("joiner").learner = cluster.random.nextBoolean();
             requireEnd(cluster, reached, end.outcome());
@@ -101,7 +101,7 @@ final class RolloutSimulationTest {
             cluster.publish(SECOND, FIRST);
             requireEnd(cluster, FIRST.withEngine("xodus"), Outcome.FAILED);
             assertThat(cluster.any().get().failure())
-                    .containsAnyOf(odd.id + ": ", "its process ended in its turn", "it restarted after its turn");
+                    .containsAnyOf(odd.id + ": ", "its process exited while", "it restarted after its turn");
         });
     }
 

@@ -263,7 +263,7 @@ final class DeployBadPluginsTest {
                         : "did not (return from|answer in time)";
             // A request may meet its time limit before the process has ended.
             default ->
-                "(its process ended|it stopped answering) in its turn"
+                "(its process exited while it was applying the deployment|it stopped answering in its turn)"
                         + (row.matches("(filter|authenticator) request .*") ? "|did not answer in time" : "");
         };
     }

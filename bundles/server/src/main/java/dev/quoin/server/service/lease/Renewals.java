@@ -102,7 +102,7 @@ public final class Renewals {
     private @Nullable Consumer<@Nullable MemberException> extend(
             long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
         long term = primacy.term();
-        long ttl = term == LessorTerm.NONE ? -1 : ttlSeconds(id);
+        long ttl = term == LessorTerm.NONE ? -1 : renewLocally(id);
         if (ttl < 0) {
             return null;
         }
@@ -128,16 +128,17 @@ public final class Renewals {
     }
 
     /**
-     * Clients count the time until their next renewal from the response. Among distant members the confirmation would use up so
-     * much of a short lease that the next renewal came too late.
+     * Renews the lease a second time if the confirmation was slow. Clients count the time until their next renewal from the response.
+     * Among distant members, the confirmation would use up so much of a short lease that the next renewal came too late.
      */
     private void extendAgainIfSlow(long id, long ttl, long extendedNanos) {
         if (ttl > 0 && clock.nanos() - extendedNanos > TimeUnit.SECONDS.toNanos(ttl) / SLOW_CONFIRMATION_DIVISOR) {
-            long unused = ttlSeconds(id);
+            renewLocally(id);
         }
     }
 
-    private long ttlSeconds(long id) {
+    /** Renews the lease in this member's lessor, and returns its TTL in seconds, or 0 if the lease does not exist. */
+    private long renewLocally(long id) {
         try {
             return lessor.get().renew(id);
         } catch (LeaseNotFoundException e) {
