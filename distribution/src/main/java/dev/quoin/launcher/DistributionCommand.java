@@ -5,7 +5,7 @@ import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.packaging.CustomDistribution;
 import dev.quoin.launcher.packaging.OwnBundle;
-import dev.quoin.launcher.packaging.Tools;
+import dev.quoin.launcher.packaging.ToolSelection;
 import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -121,7 +121,8 @@ public final class DistributionCommand {
             throw new Refusal(Form.USAGE, "--output is required; give the name of the tarball to write");
         }
         List<String> chosen = FeatureList.chosen(from, features);
-        int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(from, tools), nativeCrypto)
+        int bundles = new CustomDistribution(
+                        from, chosen, ownBundles(out), new ToolSelection(from, tools), nativeCrypto)
                 .write(output);
         try {
             out.println("wrote " + output + ": " + bundles + " bundles, " + Files.size(output) + " bytes");

@@ -121,7 +121,8 @@ record BundleJars(
     @Override
     public boolean restartsMember(String bundle) {
         BundleDependencies needs = new BundleDependencies(bundles, components);
-        return dependents(bundle).anyMatch(one -> check.holdsPorts(one) || needs.memberLivesOn(one, tracker.engine()));
+        return dependents(bundle)
+                .anyMatch(one -> check.holdsPorts(one) || needs.isRequiredByMember(one, tracker.engine()));
     }
 
     @Override

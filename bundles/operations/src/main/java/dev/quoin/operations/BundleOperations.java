@@ -38,7 +38,8 @@ import org.osgi.framework.BundleContext;
 
 /** Answers queries about bundles, and runs operations on them on one thread. */
 final class BundleOperations implements Operations, StatusProblems, ProviderList {
-    record Tools(
+    /** The objects that answer the queries and carry out the operations. */
+    record Delegates(
             BundleContext context,
             InstalledBundles bundles,
             BundleStates states,
@@ -54,19 +55,19 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
             BundleUninstall uninstaller,
             OperationThread thread) {}
 
-    private final Tools tools;
+    private final Delegates delegates;
     private final OperationPolicy policy;
     private volatile OperationsConfig config;
 
-    BundleOperations(Tools tools, OperationsConfig config, OperationPolicy policy) {
-        this.tools = tools;
+    BundleOperations(Delegates delegates, OperationsConfig config, OperationPolicy policy) {
+        this.delegates = delegates;
         this.config = config;
         this.policy = policy;
     }
 
     /** Returns a view whose operations have another policy. */
     BundleOperations with(OperationPolicy other) {
-        return new BundleOperations(tools, config, other);
+        return new BundleOperations(delegates, config, other);
     }
 
     void configure(OperationsConfig changed) {
@@ -77,35 +78,36 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
     public MemberState member() {
         Stream<String> ofFilters =
                 filters().stream().filter(FilterState::failsReadiness).map(FilterState::problem);
-        String unfiltered = Stream.concat(Stream.of(tools.tracker.gateReason()), ofFilters)
+        String unfiltered = Stream.concat(Stream.of(delegates.tracker.gateReason()), ofFilters)
                 .filter(problem -> !problem.isEmpty())
                 .collect(Collectors.joining("; "));
-        boolean ready = tools.readiness.isReady() && tools.missing.missing().isEmpty();
-        String reason = tools.prerequisites.lacking();
+        boolean ready =
+                delegates.readiness.isReady() && delegates.missing.missing().isEmpty();
+        String reason = delegates.prerequisites.lacking();
         if (reason.isEmpty() && ready) {
-            reason = unfiltered.isEmpty() ? tools.prerequisites.closedPorts() : unfiltered;
+            reason = unfiltered.isEmpty() ? delegates.prerequisites.closedPorts() : unfiltered;
         } else if (reason.isEmpty()) {
             reason = reason();
         }
         return new MemberState(
                 config.name(),
-                tools.tracker.version(),
+                delegates.tracker.version(),
                 OperationsWiring.isConfigured(config) ? OperationsWiring.directory(config) : "",
                 reason.isEmpty(),
                 reason,
-                tools.tracker.figures(),
-                tools.tracker.engine(),
-                tools.missing.missing());
+                delegates.tracker.figures(),
+                delegates.tracker.engine(),
+                delegates.missing.missing());
     }
 
     @Override
     public List<FilterState> filters() {
-        return tools.tracker.filters();
+        return delegates.tracker.filters();
     }
 
     @Override
     public List<Provider> providers() {
-        return tools.bundles.providers().list();
+        return delegates.bundles.providers().list();
     }
 
     /** Adds to the result of a stop or an uninstall that the member requires the bundle's filter. */
@@ -118,97 +120,101 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
     }
 
     private String reason() {
-        String absence = tools.missing.fullReason();
-        String step = tools.tracker.waitingFor();
+        String absence = delegates.missing.fullReason();
+        String step = delegates.tracker.waitingFor();
         if (!step.isEmpty()) {
-            return absence.isEmpty() ? (tools.tracker.hasCaughtUp() ? "" : "starting: ") + step : absence + "; " + step;
+            return absence.isEmpty()
+                    ? (delegates.tracker.hasCaughtUp() ? "" : "starting: ") + step
+                    : absence + "; " + step;
         }
         if (!absence.isEmpty()) {
             return absence;
         }
-        return tools.failures.look().isEmpty() ? "the member is starting or stopping" : "a component failed";
+        return delegates.failures.look().isEmpty() ? "the member is starting or stopping" : "a component failed";
     }
 
     @Override
     public Map<String, List<String>> failedComponents() {
-        return tools.failures.look();
+        return delegates.failures.look();
     }
 
     @Override
     public List<BundleState> bundles(boolean all) {
-        return tools.states.list(all);
+        return delegates.states.list(all);
     }
 
     @Override
     public List<FeatureState> features() {
-        return FeatureStates.read(tools.context::getProperty, tools.bundles.list(true));
+        return FeatureStates.read(delegates.context::getProperty, delegates.bundles.list(true));
     }
 
     @Override
     public List<InstalledBackend> backends() {
-        return tools.tracker.engines();
+        return delegates.tracker.engines();
     }
 
     @Override
     public Operation start(String bundle) throws OperationException {
-        Bundle target = tools.bundles.find(bundle);
-        return tools.thread.begin(
-                named("start", target), policy, operation -> tools.startStop.start(operation, target));
+        Bundle target = delegates.bundles.find(bundle);
+        return delegates.thread.begin(
+                named("start", target), policy, operation -> delegates.startStop.start(operation, target));
     }
 
     @Override
     public Operation stop(String bundle) throws OperationException {
-        Bundle target = tools.bundles.find(bundle);
-        if (target.equals(tools.context.getBundle())) {
+        Bundle target = delegates.bundles.find(bundle);
+        if (target.equals(delegates.context.getBundle())) {
             throw new OperationException("the operations bundle cannot stop itself", "Stop the member instead.");
         }
-        tools.replacement.check(target);
-        return tools.thread.begin(
+        delegates.replacement.check(target);
+        return delegates.thread.begin(
                 named("stop", target),
                 policy,
-                operation -> orRequired(InstalledBundles.name(target), tools.startStop.stop(target)));
+                operation -> orRequired(InstalledBundles.name(target), delegates.startStop.stop(target)));
     }
 
     @Override
     public Operation update(String bundle, @Nullable Path file) throws OperationException {
-        Bundle target = tools.bundles.find(bundle);
-        tools.replacement.check(target);
-        return tools.thread.begin(
-                named("update", target), policy, operation -> tools.replacement.update(operation, target, file));
+        Bundle target = delegates.bundles.find(bundle);
+        delegates.replacement.check(target);
+        return delegates.thread.begin(
+                named("update", target), policy, operation -> delegates.replacement.update(operation, target, file));
     }
 
     @Override
     public Operation revert(String bundle) throws OperationException {
-        Bundle target = tools.bundles.find(bundle);
-        tools.replacement.check(target);
-        return tools.thread.begin(
-                named("revert", target), policy, operation -> tools.replacement.revert(operation, target));
+        Bundle target = delegates.bundles.find(bundle);
+        delegates.replacement.check(target);
+        return delegates.thread.begin(
+                named("revert", target), policy, operation -> delegates.replacement.revert(operation, target));
     }
 
     @Override
     public Operation install(List<Path> files) throws OperationException {
         String names =
                 files.stream().map(file -> String.valueOf(file.getFileName())).collect(Collectors.joining(", "));
-        return tools.thread.begin("install " + names, policy, operation -> tools.installer.install(operation, files));
+        return delegates.thread.begin(
+                "install " + names, policy, operation -> delegates.installer.install(operation, files));
     }
 
     @Override
     public Operation uninstall(String bundle) throws OperationException {
-        Bundle target = tools.bundles.find(bundle);
-        tools.replacement.check(target);
-        if (tools.moves.underWay().isPresent()) {
+        Bundle target = delegates.bundles.find(bundle);
+        delegates.replacement.check(target);
+        if (delegates.moves.underWay().isPresent()) {
             throw new OperationException(
                     "busy: the store is being copied", "Wait for it (quoin follow) or cancel it (quoin cancel).");
         }
-        return tools.thread.begin(
+        return delegates.thread.begin(
                 named("uninstall", target),
                 policy,
-                operation -> orRequired(InstalledBundles.name(target), tools.uninstaller.uninstall(operation, target)));
+                operation ->
+                        orRequired(InstalledBundles.name(target), delegates.uninstaller.uninstall(operation, target)));
     }
 
     @Override
     public List<String> settingsProblems() {
-        List<String> problems = new ArrayList<>(tools.tracker.settingsProblems());
+        List<String> problems = new ArrayList<>(delegates.tracker.settingsProblems());
         dataWarning().ifPresent(problems::add);
         String engine = spelled(config.storage$_$backend());
         List<String> installed = engineNames();
@@ -234,38 +240,38 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
 
     @Override
     public List<String> problems() {
-        return Stream.concat(HostProblems.read(tools.context).stream(), tools.tracker.statusProblems().stream())
+        return Stream.concat(HostProblems.read(delegates.context).stream(), delegates.tracker.statusProblems().stream())
                 .toList();
     }
 
     Optional<String> dataWarning() {
         return KarafData.warning(
-                tools.context.getProperty(KarafData.PROPERTY), Path.of(OperationsWiring.directory(config)));
+                delegates.context.getProperty(KarafData.PROPERTY), Path.of(OperationsWiring.directory(config)));
     }
 
     @Override
     public Operation switchBackend(String written) throws OperationException {
         String engine = spelled(written);
-        Duration trial = tools.bundles.has("backend." + engine) ? Duration.ZERO : LocalTrial.QUIET;
+        Duration trial = delegates.bundles.has("backend." + engine) ? Duration.ZERO : LocalTrial.QUIET;
         return switchBackend(engine, trial, new CallCounter(CallCounter.Kind.ENGINE, ""));
     }
 
     Operation switchBackend(String engine, Duration trial, CallCounter calls) throws OperationException {
-        tools.moves.check(engine);
-        return tools.thread.beginCancellable(
-                "switch to " + engine, policy, operation -> tools.moves.switchTo(operation, engine, trial, calls));
+        delegates.moves.check(engine);
+        return delegates.thread.beginCancellable(
+                "switch to " + engine, policy, operation -> delegates.moves.switchTo(operation, engine, trial, calls));
     }
 
     @Override
     public Operation defragment() throws OperationException {
-        return tools.thread.beginCancellable("defragment", policy, tools.moves::defragment);
+        return delegates.thread.beginCancellable("defragment", policy, delegates.moves::defragment);
     }
 
     @Override
     public Optional<Operation> latest() {
-        Optional<Operation> own = tools.thread.latest();
+        Optional<Operation> own = delegates.thread.latest();
         boolean idle = own.map(operation -> operation.step().isLast()).orElse(true);
-        return idle ? tools.moves.underWay().or(() -> own) : own;
+        return idle ? delegates.moves.underWay().or(() -> own) : own;
     }
 
     private static String named(String verb, Bundle target) {

@@ -34,6 +34,7 @@ import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
 import dev.quoin.operations.work.UpdateCheck;
+import dev.quoin.operations.work.UpdateContext;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -140,7 +141,7 @@ final class OperationsWiring implements AutoCloseable {
         BundleDependencies needs = new BundleDependencies(bundles, components);
         startStop = new StartStop(context, states, missing, hold, readiness, check);
         OpenDeployment deployment = new OpenDeployment(context);
-        BundleUpdate.Tools tools = new BundleUpdate.Tools(
+        UpdateContext updates = new UpdateContext(
                 context,
                 overrides,
                 needs,
@@ -153,7 +154,7 @@ final class OperationsWiring implements AutoCloseable {
                 tracker::engine,
                 deployment);
         operations = new BundleOperations(
-                new BundleOperations.Tools(
+                new BundleOperations.Delegates(
                         context,
                         bundles,
                         states,
@@ -164,11 +165,17 @@ final class OperationsWiring implements AutoCloseable {
                         tracker,
                         new BackendMigrations(tracker, bundles::has),
                         startStop,
-                        new BundleUpdate(tools),
+                        new BundleUpdate(updates),
                         new BundleInstall(
-                                context, bundles, components, added, overrides, check, new ProviderTrial(tools)),
+                                context, bundles, components, added, overrides, check, new ProviderTrial(updates)),
                         new BundleUninstall(
-                                needs, added, overrides, missing, readiness, tracker::engine, new ProviderTrial(tools)),
+                                needs,
+                                added,
+                                overrides,
+                                missing,
+                                readiness,
+                                tracker::engine,
+                                new ProviderTrial(updates)),
                         thread),
                 config,
                 OperationPolicy.LOCAL);

@@ -27,7 +27,7 @@ final class HttpTransport implements PeerTransport {
     private final TransportContext context;
     private final RaftHandler handler;
     private final PeerTable table = new PeerTable();
-    private final SnapshotReceiver.Means snapshots;
+    private final SnapshotReceiver.IncomingTransfers snapshots;
     private final MessageReceiver messages;
     private boolean closed;
 
@@ -36,8 +36,8 @@ final class HttpTransport implements PeerTransport {
         this.receiver = receiver;
         this.context = context;
         this.handler = handler;
-        this.snapshots =
-                new SnapshotReceiver.Means(context.loops().transfers(), context.clock(), context.meters(), sender -> {
+        this.snapshots = new SnapshotReceiver.IncomingTransfers(
+                context.loops().transfers(), context.clock(), context.meters(), sender -> {
                     RemotePeer peer = table.find(sender);
                     return peer == null ? null : peer.meters();
                 });

@@ -29,10 +29,11 @@ final class MessageReceiver {
     private final PeerReceiver receiver;
     private final Admission admission;
     private final PeerTable peers;
-    private final SnapshotReceiver.Means snapshots;
+    private final SnapshotReceiver.IncomingTransfers snapshots;
     private final Map<String, String> headers;
 
-    MessageReceiver(LocalPeer local, PeerReceiver receiver, PeerTable peers, SnapshotReceiver.Means snapshots) {
+    MessageReceiver(
+            LocalPeer local, PeerReceiver receiver, PeerTable peers, SnapshotReceiver.IncomingTransfers snapshots) {
         this.local = local;
         this.receiver = receiver;
         this.admission = new Admission(local);

@@ -10,7 +10,7 @@ import dev.quoin.peer.snapshot.SnapshotSender;
 /** The threads and services that a transport uses. */
 record TransportContext(PeerLoops loops, Dialer dialer, PeerRequests requests, Clock clock, Meters meters) {
 
-    SnapshotSender.Means sending() {
-        return new SnapshotSender.Means(dialer, loops.transfers(), clock);
+    SnapshotSender.SendContext sending() {
+        return new SnapshotSender.SendContext(dialer, loops.transfers(), clock);
     }
 }

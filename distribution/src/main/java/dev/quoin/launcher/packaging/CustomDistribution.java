@@ -59,7 +59,7 @@ public final class CustomDistribution {
     private final Path home;
     private final List<String> features;
     private final List<OwnBundle> added;
-    private final Tools tools;
+    private final ToolSelection tools;
     private final boolean nativeCrypto;
 
     /**
@@ -68,7 +68,7 @@ public final class CustomDistribution {
      * @param nativeCrypto whether to copy the native cryptography library, if {@code home} has it
      */
     public CustomDistribution(
-            Path home, List<String> features, List<OwnBundle> added, Tools tools, boolean nativeCrypto) {
+            Path home, List<String> features, List<OwnBundle> added, ToolSelection tools, boolean nativeCrypto) {
         this.nativeCrypto = nativeCrypto;
         this.tools = tools;
         this.home = home;

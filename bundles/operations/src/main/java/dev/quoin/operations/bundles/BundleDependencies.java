@@ -25,28 +25,28 @@ public final class BundleDependencies {
     }
 
     /**
-     * Whether the member ends when this bundle stops.
+     * Returns whether stopping this bundle also stops the member.
      *
      * @param engine the active storage engine, or the empty string
      */
-    public boolean memberLivesOn(Bundle target, String engine) {
+    public boolean isRequiredByMember(Bundle target, String engine) {
         if (InstalledBundles.name(target).equals(UnsatisfiedReferences.SERVER)
                 || offersEngine(target, engine)
                 || bundles.providers().isUsed(target)) {
             return true;
         }
         List<Bundle> ours = bundles.list(false);
-        Set<Long> ending = new HashSet<>(Set.of(target.getBundleId()));
+        Set<Long> stopping = new HashSet<>(Set.of(target.getBundleId()));
         boolean grown = true;
         while (grown) {
             grown = false;
             for (Bundle bundle : ours) {
-                if (!ending.contains(bundle.getBundleId())
-                        && components.livesOn(bundle).stream().anyMatch(ending::contains)) {
+                if (!stopping.contains(bundle.getBundleId())
+                        && components.staticProviders(bundle).stream().anyMatch(stopping::contains)) {
                     if (InstalledBundles.name(bundle).equals(UnsatisfiedReferences.SERVER)) {
                         return true;
                     }
-                    grown |= ending.add(bundle.getBundleId());
+                    grown |= stopping.add(bundle.getBundleId());
                 }
             }
         }

@@ -120,8 +120,8 @@ public final class Components {
         return interfaces;
     }
 
-    /** The IDs of the bundles whose services this bundle's components bind statically, and so cannot outlive. */
-    public Set<Long> livesOn(Bundle bundle) {
+    /** Returns the IDs of the bundles whose services this bundle's components bind statically. Stopping one of them deactivates a component. */
+    public Set<Long> staticProviders(Bundle bundle) {
         Set<Long> providers = new LinkedHashSet<>();
         for (ComponentDescriptionDTO component : runtime.getComponentDescriptionDTOs(bundle)) {
             Map<String, ReferenceDTO> references = references(component);

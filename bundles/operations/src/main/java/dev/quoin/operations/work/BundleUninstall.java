@@ -54,7 +54,7 @@ public final class BundleUninstall {
 
     /** Returns the result message for the user. */
     public String uninstall(RunningOperation operation, Bundle target) throws OperationException {
-        CoreProviders providers = new CoreProviders(trial.tools().context());
+        CoreProviders providers = new CoreProviders(trial.context().framework());
         boolean provider = providers.isThirdParty(target) && !providers.isOnlyProvider(target);
         refuseIfMemberNeeds(target, provider);
         refuseIfImported(target);
@@ -111,7 +111,7 @@ public final class BundleUninstall {
             return;
         }
         boolean essential = InstalledBundles.isOurs(target) && ESSENTIAL.contains(InstalledBundles.shortName(target));
-        if (essential || needs.memberLivesOn(target, active)) {
+        if (essential || needs.isRequiredByMember(target, active)) {
             throw new OperationException(
                     "the member needs " + name,
                     "To replace it, use quoin bundle update. To leave out a feature, edit etc/features.cfg.");

@@ -5,7 +5,6 @@ import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
-import dev.quoin.operations.bundles.MissingBundles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -17,10 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Version;
 import org.osgi.framework.wiring.FrameworkWiring;
@@ -41,23 +38,10 @@ import org.osgi.framework.wiring.FrameworkWiring;
  */
 public final class BundleUpdate {
 
-    public record Tools(
-            BundleContext context,
-            Overrides overrides,
-            BundleDependencies needs,
-            UpdateCheck check,
-            MissingBundles missing,
-            MemberHold hold,
-            Readiness readiness,
-            Launcher launcher,
-            OperationThread thread,
-            Supplier<String> engine,
-            OpenDeployment deployment) {}
+    private final UpdateContext context;
 
-    private final Tools tools;
-
-    public BundleUpdate(Tools tools) {
-        this.tools = tools;
+    public BundleUpdate(UpdateContext context) {
+        this.context = context;
     }
 
     /** Refuses the bundles of the OSGi runtime, which cannot be changed while it runs. */
@@ -74,17 +58,19 @@ public final class BundleUpdate {
     public @Nullable String update(RunningOperation operation, Bundle target, @Nullable Path file)
             throws OperationException {
         if (file == null) {
-            return replace(operation, target, tools.overrides.of(target).orElse(null), null, false);
+            return replace(operation, target, context.overrides().of(target).orElse(null), null, false);
         }
         CandidateJar jar = CandidateJar.read(file, target);
         operation.now("replacing " + target.getVersion() + " with " + jar.version());
-        Path staged = tools.overrides.stage(target, file);
-        return replace(operation, target, staged, staged, tools.deployment.returnsTo(file) || isOriginal(target, file));
+        Path staged = context.overrides().stage(target, file);
+        return replace(
+                operation, target, staged, staged, context.deployment().returnsTo(file) || isOriginal(target, file));
     }
 
     /** Returns the result message, or null if the launcher continues the operation. */
     public @Nullable String revert(RunningOperation operation, Bundle target) throws OperationException {
-        if (tools.overrides.place(target) != null && tools.overrides.of(target).isEmpty()) {
+        if (context.overrides().place(target) != null
+                && context.overrides().of(target).isEmpty()) {
             return "already at the distribution's version";
         }
         return replace(operation, target, null, null, true);
@@ -112,9 +98,9 @@ public final class BundleUpdate {
             return exchange(operation, target, jar, staged, back);
         }
         State before = state(target, jar, operation.policy(), back);
-        tools.missing.replacing(true);
+        context.missing().replacing(true);
         boolean done = false;
-        ChangeNotice notice = ChangeNotice.of(tools.context, Set.of(InstalledBundles.name(target)));
+        ChangeNotice notice = ChangeNotice.of(context.framework(), Set.of(InstalledBundles.name(target)));
         try (notice) {
             String end = inPlace(operation, target, jar, before, back);
             done = true;
@@ -122,18 +108,18 @@ public final class BundleUpdate {
             return end;
         } finally {
             if (!done && staged != null) {
-                tools.overrides.discard(staged);
+                context.overrides().discard(staged);
             }
-            tools.missing.replacing(false);
-            tools.missing.look();
+            context.missing().replacing(false);
+            context.missing().look();
         }
     }
 
     private void settle(Bundle target, @Nullable Path jar, @Nullable Path staged) throws OperationException {
         if (staged != null) {
-            tools.overrides.keep(target, staged);
+            context.overrides().keep(target, staged);
         } else if (jar == null) {
-            tools.overrides.remove(target);
+            context.overrides().remove(target);
         }
     }
 
@@ -149,30 +135,33 @@ public final class BundleUpdate {
     private State state(Bundle target, @Nullable Path jar, OperationPolicy policy, boolean back)
             throws OperationException {
         boolean ran = target.getState() == Bundle.ACTIVE;
-        boolean member = ran && tools.needs.memberLivesOn(target, tools.engine.get());
+        boolean member = ran
+                && context.needs().isRequiredByMember(target, context.engine().get());
         List<Bundle> changed = ran ? List.of(target) : List.of();
         boolean critical = member
-                || tools.check.holdsPorts(target)
+                || context.check().holdsPorts(target)
                 || (ran
                         && jar != null
                         && !InstalledBundles.isOurs(target)
                         && CandidateJar.read(jar).mayProvide());
-        Readiness.Goal goal = critical ? tools.readiness.goal() : Readiness.Goal.NONE;
-        Baseline baseline = tools.check.baseline(changed, changed, goal, policy);
-        return new State(ran, member, critical, back ? baseline.ofQuoinWithout(changed, tools.context) : baseline);
+        Readiness.Goal goal = critical ? context.readiness().goal() : Readiness.Goal.NONE;
+        Baseline baseline = context.check().baseline(changed, changed, goal, policy);
+        return new State(
+                ran, member, critical, back ? baseline.ofQuoinWithout(changed, context.framework()) : baseline);
     }
 
     private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before, boolean back)
             throws OperationException {
         Version version = target.getVersion();
-        FailureHandler failureHandler = before.critical ? FailureHandler.begin(tools.context, tools.readiness) : null;
+        FailureHandler failureHandler =
+                before.critical ? FailureHandler.begin(context.framework(), context.readiness()) : null;
         try {
             SafeCaller.run(
                     () -> {
                         turn(operation, target, jar, before, back);
-                        tools.check.verify(before.baseline, tools.readiness::failure);
-                        if (before.critical && new CoreProviders(tools.context).isThirdParty(target)) {
-                            tools.check.watchProviders(before.baseline, tools.readiness::failure);
+                        context.check().verify(before.baseline, context.readiness()::failure);
+                        if (before.critical && new CoreProviders(context.framework()).isThirdParty(target)) {
+                            context.check().watchProviders(before.baseline, context.readiness()::failure);
                         }
                     },
                     e -> goBack(operation, target, before, failureHandler, OperationThread.explained(operation, e)));
@@ -182,14 +171,14 @@ public final class BundleUpdate {
             }
             if (before.member) {
                 // Even if the rollback failed: a container keeps running, and its user may repair the bundle.
-                tools.hold.begin();
+                context.hold().begin();
             }
         }
         return version + " was replaced by " + target.getVersion()
                 + switch (before.member ? before.baseline.member() : Readiness.Goal.NONE) {
                     case SERVING -> "; the member is serving again";
                     case STARTED ->
-                        tools.readiness.isReady() ? "; the member is serving" : "; the member waits for a quorum";
+                        context.readiness().isReady() ? "; the member is serving" : "; the member waits for a quorum";
                     case NONE -> "";
                 };
     }
@@ -202,11 +191,11 @@ public final class BundleUpdate {
             return;
         }
         operation.now("stopping the member");
-        tools.hold.end();
-        StartStop.beforeMember(tools.context, () -> swap(target, jar, before, back));
+        context.hold().end();
+        StartStop.beforeMember(context.framework(), () -> swap(target, jar, before, back));
         operation.now("starting the member");
-        tools.readiness.expect();
-        tools.hold.begin();
+        context.readiness().expect();
+        context.hold().begin();
     }
 
     private void swap(Bundle target, @Nullable Path jar, State before, boolean back) throws OperationException {
@@ -216,7 +205,7 @@ public final class BundleUpdate {
             StartStop.halt(target);
         }
         if (before.critical) {
-            tools.readiness.expect();
+            context.readiness().expect();
         }
         content(target, jar);
         if (before.ran) {
@@ -234,13 +223,18 @@ public final class BundleUpdate {
             OperationException cause)
             throws OperationException {
         operation.now("the update failed (" + cause.reason() + "); rolling back");
-        new Rollback(tools.check, tools.readiness, tools.launcher)
+        new Rollback(context.check(), context.readiness(), context.launcher())
                 .run(
                         operation,
                         before.baseline,
                         failureHandler,
                         cause,
-                        () -> turn(operation, target, tools.overrides.of(target).orElse(null), before, true));
+                        () -> turn(
+                                operation,
+                                target,
+                                context.overrides().of(target).orElse(null),
+                                before,
+                                true));
         throw new OperationException(cause.reason() + "; rolled back to the previous version", cause.advice(), cause);
     }
 
@@ -275,22 +269,24 @@ public final class BundleUpdate {
         Map<String, Object> request = new HashMap<>();
         request.put("operation", operation.name());
         request.put("bundle", target.getBundleId());
-        Baseline baseline = tools.check.baseline(
-                List.of(target),
-                wiring().getDependencyClosure(List.of(target)),
-                tools.readiness.goal(),
-                operation.policy());
-        request.put("baseline", (back ? baseline.ofQuoinWithout(List.of(target), tools.context) : baseline).toMap());
+        Baseline baseline = context.check()
+                .baseline(
+                        List.of(target),
+                        wiring().getDependencyClosure(List.of(target)),
+                        context.readiness().goal(),
+                        operation.policy());
+        request.put(
+                "baseline", (back ? baseline.ofQuoinWithout(List.of(target), context.framework()) : baseline).toMap());
         putIfThere(request, "jar", jar);
-        putIfThere(request, "former", tools.overrides.of(target).orElse(null));
+        putIfThere(request, "former", context.overrides().of(target).orElse(null));
         putIfThere(request, "staged", staged);
-        putIfThere(request, "place", tools.overrides.place(target));
+        putIfThere(request, "place", context.overrides().place(target));
         operation.now(
                 isThisOne(target)
                         ? "the launcher is restarting the bundle"
                         : "refreshing the bundle and all that import its packages");
-        ChangeNotice notice = ChangeNotice.of(tools.context, Set.of(InstalledBundles.name(target)));
-        Optional<CompletableFuture<String>> end = tools.launcher.exchange(request);
+        ChangeNotice notice = ChangeNotice.of(context.framework(), Set.of(InstalledBundles.name(target)));
+        Optional<CompletableFuture<String>> end = context.launcher().exchange(request);
         if (end.isEmpty()) {
             notice.close();
             throw new OperationException(
@@ -298,22 +294,22 @@ public final class BundleUpdate {
                             + (isThisOne(target) ? "it runs the command" : "other bundles import its" + " packages"),
                     "Use the container's update and refresh commands.");
         }
-        tools.missing.replacing(true);
-        tools.thread.follow(operation, end.orElseThrow().whenComplete((text, failure) -> {
+        context.missing().replacing(true);
+        context.thread().follow(operation, end.orElseThrow().whenComplete((text, failure) -> {
             notice.close();
             // Has no effect if this bundle was refreshed too: the new revision has its own MissingBundles.
-            tools.missing.replacing(false);
-            tools.missing.look();
+            context.missing().replacing(false);
+            context.missing().look();
         }));
         return null;
     }
 
     private FrameworkWiring wiring() {
-        return tools.context.getBundle(0).adapt(FrameworkWiring.class);
+        return context.framework().getBundle(0).adapt(FrameworkWiring.class);
     }
 
     private boolean isThisOne(Bundle target) {
-        return target.equals(tools.context.getBundle());
+        return target.equals(context.framework().getBundle());
     }
 
     private static void putIfThere(Map<String, Object> request, String key, @Nullable Path path) {

@@ -12,7 +12,7 @@ import org.osgi.framework.Bundle;
  * Adds or removes providers of core services with the checks and the rollback of an update. The bundle {@code server} restarts
  * the member on the providers that result.
  */
-public record ProviderTrial(BundleUpdate.Tools tools) {
+public record ProviderTrial(UpdateContext context) {
 
     /**
      * Throws after a failure, when the member is back on its earlier providers.
@@ -27,61 +27,62 @@ public record ProviderTrial(BundleUpdate.Tools tools) {
             SafeCaller.Task finish,
             SafeCaller.Task undo)
             throws OperationException {
-        Readiness readiness = tools.readiness();
+        Readiness readiness = context.readiness();
         // The bundles' own components are not compared: they come or go with the change.
-        Baseline before = tools.check()
+        Baseline before = context.check()
                 .baseline(List.of(), List.of(), readiness.goal(), operation.policy())
-                .ofQuoinWithout(bundles, tools.context());
-        FailureHandler failureHandler = FailureHandler.begin(tools.context(), readiness);
+                .ofQuoinWithout(bundles, context.framework());
+        FailureHandler failureHandler = FailureHandler.begin(context.framework(), readiness);
         ChangeNotice notice = ChangeNotice.of(
-                tools.context(), bundles.stream().map(InstalledBundles::name).collect(Collectors.toSet()));
-        tools.missing().replacing(true);
+                context.framework(),
+                bundles.stream().map(InstalledBundles::name).collect(Collectors.toSet()));
+        context.missing().replacing(true);
         try (notice) {
             SafeCaller.run(
                     () -> {
                         boolean provided = provide(bundles);
                         turn(provided, change);
-                        tools.check().verifyStarted(bundles);
+                        context.check().verifyStarted(bundles);
                         if (provided || provide(bundles)) {
                             operation.now("restarting the member");
-                            tools.check().verify(before, readiness::failure);
-                            tools.check().watchProviders(before, readiness::failure);
+                            context.check().verify(before, readiness::failure);
+                            context.check().watchProviders(before, readiness::failure);
                         }
                         finish.run();
                     },
                     thrown -> {
                         OperationException cause = OperationThread.explained(operation, thrown);
                         operation.now("it failed (" + cause.reason() + "); rolling back");
-                        new Rollback(tools.check(), readiness, tools.launcher())
+                        new Rollback(context.check(), readiness, context.launcher())
                                 .run(operation, before, failureHandler, cause, () -> turn(provide(bundles), undo));
                         throw cause;
                     });
         } finally {
             failureHandler.end();
-            tools.missing().replacing(false);
-            tools.missing().look();
+            context.missing().replacing(false);
+            context.missing().look();
         }
     }
 
     private boolean provide(List<Bundle> bundles) {
-        return bundles.stream().anyMatch(new CoreProviders(tools.context())::isThirdParty);
+        return bundles.stream().anyMatch(new CoreProviders(context.framework())::isThirdParty);
     }
 
     /** Lets no member open its data before a task has ended. */
     private void turn(boolean stopMember, SafeCaller.Task task) throws Throwable {
         if (stopMember) {
-            tools.hold().end();
+            context.hold().end();
         }
         try {
-            StartStop.beforeMember(tools.context(), () -> {
+            StartStop.beforeMember(context.framework(), () -> {
                 task.run();
-                tools.readiness().expect();
+                context.readiness().expect();
             });
         } finally {
             if (stopMember) {
-                tools.hold().begin();
+                context.hold().begin();
             } else {
-                new CoreProviders(tools.context()).awaitSettled();
+                new CoreProviders(context.framework()).awaitSettled();
             }
         }
     }

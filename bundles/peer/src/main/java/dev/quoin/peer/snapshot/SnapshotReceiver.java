@@ -39,7 +39,7 @@ public final class SnapshotReceiver implements HttpUpload {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The dependencies that all incoming transfers share, and the set of those in progress. */
-    public static final class Means implements AutoCloseable {
+    public static final class IncomingTransfers implements AutoCloseable {
         private final Executor workers;
         private final Clock clock;
         private final SaveMeters saves;
@@ -52,7 +52,8 @@ public final class SnapshotReceiver implements HttpUpload {
          * @param workers may reject a task
          * @param known the meters of a sender by its id, or null if it is not a member
          */
-        public Means(Executor workers, Clock clock, Meters meters, LongFunction<@Nullable PeerMeters> known) {
+        public IncomingTransfers(
+                Executor workers, Clock clock, Meters meters, LongFunction<@Nullable PeerMeters> known) {
             this.workers = workers;
             this.clock = clock;
             this.saves = new SaveMeters(meters);
@@ -75,7 +76,7 @@ public final class SnapshotReceiver implements HttpUpload {
 
     private final LocalPeer local;
     private final PeerReceiver receiver;
-    private final Means means;
+    private final IncomingTransfers transfers;
     private final String mediaType;
     private final HttpResponder responder;
     private final Map<String, String> headers;
@@ -86,15 +87,19 @@ public final class SnapshotReceiver implements HttpUpload {
 
     /** @param mediaType the content type of the database that follows the message */
     public SnapshotReceiver(
-            LocalPeer local, PeerReceiver receiver, Means means, String mediaType, HttpResponder responder) {
+            LocalPeer local,
+            PeerReceiver receiver,
+            IncomingTransfers transfers,
+            String mediaType,
+            HttpResponder responder) {
         this.local = local;
         this.mediaType = mediaType;
         this.receiver = receiver;
-        this.means = means;
+        this.transfers = transfers;
         this.envelope = new Envelope(receiver::keepSnapshotData);
         this.responder = responder;
         this.headers = ErrorResponses.headers(local);
-        this.begun = means.clock.nanos();
+        this.begun = transfers.clock.nanos();
     }
 
     @Override
@@ -119,12 +124,12 @@ public final class SnapshotReceiver implements HttpUpload {
             return;
         }
         started = true;
-        means.underWay.add(body);
-        if (means.closed) {
+        transfers.underWay.add(body);
+        if (transfers.closed) {
             body.abort("stopped");
         }
         try {
-            means.workers.execute(this::receive);
+            transfers.workers.execute(this::receive);
         } catch (RejectedExecutionException e) {
             body.abort("too many at a time");
             receive();
@@ -139,10 +144,10 @@ public final class SnapshotReceiver implements HttpUpload {
         } catch (MalformedMessageException e) {
             decodeFailed(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
-            means.refused();
+            transfers.refused();
             saveFailed(LOG.atWarn(), e);
         } finally {
-            means.underWay.remove(body);
+            transfers.underWay.remove(body);
             if (!handedOver) {
                 envelope.data().discard();
             }
@@ -151,7 +156,7 @@ public final class SnapshotReceiver implements HttpUpload {
 
     private void decodeFailed(String reason) {
         String text = "failed to decode raft message (" + reason + ")";
-        means.refused();
+        transfers.refused();
         LOG.atWarn()
                 .addKeyValue("local-member-id", Long.toHexString(local.memberId()))
                 .addKeyValue("error", reason)
@@ -161,8 +166,8 @@ public final class SnapshotReceiver implements HttpUpload {
 
     /** Saves the database that follows a message. Returns whether both were passed to the member. */
     private boolean receive(Message message) {
-        PeerMeters meters = means.known.apply(message.from());
-        TransferMeters counted = meters == null ? TransferMeters.fromUnknown(means.meters) : meters.receives();
+        PeerMeters meters = transfers.known.apply(message.from());
+        TransferMeters counted = meters == null ? TransferMeters.fromUnknown(transfers.meters) : meters.receives();
         Snapshot snapshot = message.snapshot();
         counted.begin();
         if (message.type() != MessageType.SNAP || snapshot == null) {
@@ -179,8 +184,8 @@ public final class SnapshotReceiver implements HttpUpload {
             bytes = write(sink, message, snapshot);
             long syncing = System.nanoTime();
             path = sink.finish();
-            means.saves.synced(System.nanoTime() - syncing);
-            means.saves.saved(System.nanoTime() - writing);
+            transfers.saves.synced(System.nanoTime() - syncing);
+            transfers.saves.saved(System.nanoTime() - writing);
         } catch (IOException | RuntimeException e) {
             sink.discard();
             counted.end(false, 0);
@@ -225,7 +230,7 @@ public final class SnapshotReceiver implements HttpUpload {
 
     private void deliver(Message message, Path path, TransferMeters counted) {
         receiver.snapshotReceived(message, envelope.data(), path, failure -> {
-            counted.end(failure == null, means.clock.nanos() - begun);
+            counted.end(failure == null, transfers.clock.nanos() - begun);
             if (failure == null) {
                 responder.respond(204, headers, new byte[0]);
                 return;

@@ -30,10 +30,10 @@ public final class SnapshotSender {
      *
      * @param workers runs the blocking transfers, and may reject one
      */
-    public record Means(Dialer dialer, Executor workers, Clock clock) {}
+    public record SendContext(Dialer dialer, Executor workers, Clock clock) {}
 
     private final LocalPeer local;
-    private final Means means;
+    private final SendContext context;
     private final UrlPicker picker;
     private final PeerStatus status;
     private final PeerMeters meters;
@@ -44,13 +44,13 @@ public final class SnapshotSender {
 
     public SnapshotSender(
             LocalPeer local,
-            Means means,
+            SendContext context,
             UrlPicker picker,
             PeerStatus status,
             PeerMeters meters,
             PeerReceiver receiver) {
         this.local = local;
-        this.means = means;
+        this.context = context;
         this.picker = picker;
         this.status = status;
         this.meters = meters;
@@ -65,7 +65,7 @@ public final class SnapshotSender {
             busy = busy || !closed;
         }
         try {
-            means.workers.execute(() -> {
+            context.workers.execute(() -> {
                 if (refused) {
                     cargo.close();
                     receiver.snapshotSent(message.to(), false);
@@ -96,7 +96,7 @@ public final class SnapshotSender {
     }
 
     private void run(Message message, ByteSource data, SnapshotCargo cargo) {
-        long begun = means.clock.nanos();
+        long begun = context.clock.nanos();
         long bytes = cargo.size();
         MemberUrl url = picker.pick();
         TransferMeters transfers = meters.sends();
@@ -104,7 +104,7 @@ public final class SnapshotSender {
         String failure = "stopped";
         try {
             log("sending database snapshot", message, bytes);
-            SnapshotPost post = new SnapshotPost(local, url, means.dialer);
+            SnapshotPost post = new SnapshotPost(local, url, context.dialer);
             synchronized (this) {
                 current = closed ? null : post;
             }
@@ -122,7 +122,7 @@ public final class SnapshotSender {
                 current = null;
             }
             cargo.close();
-            transfers.end(failure == null, means.clock.nanos() - begun);
+            transfers.end(failure == null, context.clock.nanos() - begun);
             tell(message, url, bytes, failure);
         }
     }

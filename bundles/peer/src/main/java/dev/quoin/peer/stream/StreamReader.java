@@ -78,7 +78,7 @@ public final class StreamReader {
         loop.execute(this::dial);
     }
 
-    /** Ends the stream. May be called on any thread. */
+    /** EventLoopListener the stream. May be called on any thread. */
     public void close() {
         closed = true;
         loop.execute(() -> {
@@ -122,7 +122,8 @@ public final class StreamReader {
         request.headers().set("Host", url.place());
         RequestHead.add(request.headers(), local);
         request.headers().set(RequestHead.TO, Long.toHexString(remote));
-        StreamHandler handler = new StreamHandler(new Ends(url), type.decoder(local.memberId(), remote), messages);
+        StreamHandler handler =
+                new StreamHandler(new EventLoopListener(url), type.decoder(local.memberId(), remote), messages);
         connected.pipeline().addLast(new ReadTimeoutHandler(local.readMillis(), TimeUnit.MILLISECONDS), handler);
         // The connection runs on another loop, and may have closed before the handler was added.
         connected.writeAndFlush(request).addListener(written -> {
@@ -134,10 +135,10 @@ public final class StreamReader {
     }
 
     /** Moves the events of a {@link StreamHandler} to this reader's event loop. */
-    private final class Ends implements StreamHandler.Listener {
+    private final class EventLoopListener implements StreamHandler.Listener {
         private final MemberUrl url;
 
-        Ends(MemberUrl url) {
+        EventLoopListener(MemberUrl url) {
             this.url = url;
         }
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The programs beside {@code bin/etcd} that a custom distribution has. */
-public final class Tools {
+/** Selects the programs beside {@code bin/etcd} that a custom distribution has, and so the files that it leaves out. */
+public final class ToolSelection {
     /** The paths in {@code lib} that only one tool uses. Building the class cache needs the other jars. */
     private static final Map<String, List<String>> LIBRARIES = Map.of(
             "etcdctl", List.of("lib/etcdctl.jar"),
@@ -25,8 +25,8 @@ public final class Tools {
     private final List<String> leftOut = new ArrayList<>();
 
     /** @param choice {@code all}, {@code none}, or comma-separated names of tools in the distribution {@code from} */
-    public Tools(Path from, String choice) throws Refusal {
-        Set<String> others = new TreeSet<>(choice.equals("all") ? Set.of() : LIBRARIES.keySet());
+    public ToolSelection(Path from, String choice) throws Refusal {
+        Set<String> unselected = new TreeSet<>(choice.equals("all") ? Set.of() : LIBRARIES.keySet());
         if (!choice.equals("all") && !choice.equals("none")) {
             for (String name : choice.strip().split("\\s*,\\s*", -1)) {
                 if (!LIBRARIES.containsKey(name)) {
@@ -39,18 +39,18 @@ public final class Tools {
                     throw new Refusal(
                             Form.USAGE, from + " has no tool " + name + "; begin with a distribution that has it");
                 }
-                others.remove(name);
+                unselected.remove(name);
             }
             // Both run etcdutl: for commands on files, and for restores.
-            if (!others.contains("etcdctl") || !others.contains("etcd-operator")) {
-                others.remove("etcdutl");
+            if (!unselected.contains("etcdctl") || !unselected.contains("etcd-operator")) {
+                unselected.remove("etcdutl");
             }
         }
-        if (others.containsAll(List.of("quoin", "etcd-operator"))) {
+        if (unselected.containsAll(List.of("quoin", "etcd-operator"))) {
             leftOut.add("lib/archiver");
         }
         LIBRARIES.forEach((name, libraries) -> {
-            if (others.contains(name)) {
+            if (unselected.contains(name)) {
                 leftOut.add("bin/" + name);
                 leftOut.add("bin/" + name + ".cmd");
                 leftOut.addAll(libraries);
