@@ -51,11 +51,11 @@ final class TrialFramework {
     }
 
     /**
-     * Returns why a bundle does not resolve, or the empty string.
+     * Tries to resolve the jars, and returns why one of them does not resolve, if any.
      *
      * @param excused the bundles that need not resolve
      */
-    synchronized String problem(Map<String, Path> jars, Set<String> excused) throws DeployException {
+    synchronized Optional<String> problem(Map<String, Path> jars, Set<String> excused) throws DeployException {
         Framework framework = create();
         try {
             try {
@@ -91,14 +91,15 @@ final class TrialFramework {
                 .newFramework(properties);
     }
 
-    private static String resolve(Framework framework, Map<String, Path> jars, Set<String> excused) throws IOException {
+    private static Optional<String> resolve(Framework framework, Map<String, Path> jars, Set<String> excused)
+            throws IOException {
         List<Bundle> bundles = new ArrayList<>();
         for (Map.Entry<String, Path> jar : jars.entrySet()) {
             try {
                 bundles.add(framework.getBundleContext().installBundle(jar.getKey(), manifestOnly(jar.getValue())));
             } catch (BundleException e) {
-                return "the manifest of " + jar.getKey() + " is invalid: "
-                        + Objects.requireNonNullElse(e.getCause(), e).getMessage();
+                return Optional.of("the manifest of " + jar.getKey() + " is invalid: "
+                        + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
         framework.adapt(FrameworkWiring.class).resolveBundles(bundles);
@@ -109,10 +110,10 @@ final class TrialFramework {
                     bundle.start();
                 }
             } catch (BundleException e) {
-                return withoutRevisions(String.valueOf(e.getMessage()));
+                return Optional.of(withoutRevisions(String.valueOf(e.getMessage())));
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     /** Removes Felix's repetitions, and the IDs that mean nothing outside the trial. */

@@ -7,6 +7,7 @@ import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.Progress.Phase;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -53,10 +54,10 @@ public record RolloutPlanner(
         if (!hasWork(self)) {
             return own.outcome() == Outcome.ROLLING && isComplete() ? new Conclude(Outcome.COMPLETE, "") : new Wait("");
         }
-        String obstacle = obstacle();
+        Optional<String> obstacle = obstacle();
         return obstacle.isEmpty()
                 ? new TakeTurn(new Rollout(own.digest(), own.outcome(), self.id()))
-                : new Wait(obstacle);
+                : new Wait(obstacle.orElseThrow());
     }
 
     /** Returns what a waiting member leaves in the key: it gives up its turn, and records an outcome that is decided. */
@@ -108,14 +109,14 @@ public record RolloutPlanner(
         return voters().filter(Peer::isUp).count() >= quorum();
     }
 
-    private String obstacle() {
+    private Optional<String> obstacle() {
         for (Peer other : others) {
             if (rollout.turn().equals(other.id()) && hasWork(other)) {
-                return "waiting for " + other.name();
+                return Optional.of("waiting for " + other.name());
             } else if (waitsForAnswer(other)) {
-                return "waiting for " + other.name() + ", which does not answer";
+                return Optional.of("waiting for " + other.name() + ", which does not answer");
             } else if (other.progress().stuck() && turns.returning() && !isUrgent(self) && !othersAreHealthy()) {
-                return "waiting for a restart of " + other.name() + ", on which a plugin hangs";
+                return Optional.of("waiting for a restart of " + other.name() + ", on which a plugin hangs");
             }
         }
         Peer first = members()
@@ -123,9 +124,11 @@ public record RolloutPlanner(
                 .min(order())
                 .orElseThrow();
         if (!first.equals(self)) {
-            return "waiting for " + first.name();
+            return Optional.of("waiting for " + first.name());
         }
-        return turns.returning() || isUrgent(self) || self.learner() || othersAreHealthy() ? "" : NO_QUORUM;
+        return turns.returning() || isUrgent(self) || self.learner() || othersAreHealthy()
+                ? Optional.empty()
+                : Optional.of(NO_QUORUM);
     }
 
     /** A return waits only for a member that the same return has silenced, because it may do that to the next one too. */

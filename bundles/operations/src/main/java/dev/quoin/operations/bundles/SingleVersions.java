@@ -2,6 +2,7 @@ package dev.quoin.operations.bundles;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Optional;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.hooks.resolver.ResolverHook;
@@ -27,23 +28,23 @@ public final class SingleVersions implements ResolverHookFactory {
     @Override
     public ResolverHook begin(Collection<BundleRevision> triggers) {
         for (BundleRevision trigger : triggers) {
-            String refusal = refusal(trigger.getBundle());
-            if (!refusal.isEmpty()) {
-                throw new IllegalStateException(refusal);
+            Optional<String> refusal = refusal(trigger.getBundle());
+            if (refusal.isPresent()) {
+                throw new IllegalStateException(refusal.orElseThrow());
             }
         }
         return new Hook();
     }
 
-    /** Why a bundle may not be resolved; empty if it may. */
-    private String refusal(Bundle late) {
+    /** Returns why a bundle may not be resolved, if another version of it was installed earlier. */
+    private Optional<String> refusal(Bundle late) {
         Bundle early = earlier(late);
         if (early == null) {
-            return "";
+            return Optional.empty();
         }
-        return InstalledBundles.name(late) + ' ' + late.getVersion() + " cannot be installed beside "
+        return Optional.of(InstalledBundles.name(late) + ' ' + late.getVersion() + " cannot be installed beside "
                 + early.getVersion() + ": uninstall it and use 'quoin bundle update "
-                + InstalledBundles.shortName(early) + " FILE'";
+                + InstalledBundles.shortName(early) + " FILE'");
     }
 
     private @org.jspecify.annotations.Nullable Bundle earlier(Bundle late) {

@@ -2,6 +2,7 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.common.errors.SafeCaller;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Undoes a change that has failed, and waits for the member. If that fails too, the launcher ends the process. */
@@ -19,9 +20,9 @@ record Rollback(UpdateCheck check, Readiness readiness, Launcher launcher) {
                 () -> {
                     check.interruptProviders();
                     undo.run();
-                    String failure = check.verifyRollback(before, readiness::failure);
-                    if (!failure.isEmpty()) {
-                        throw new OperationException(failure, "");
+                    Optional<String> failure = check.verifyRollback(before, readiness::failure);
+                    if (failure.isPresent()) {
+                        throw new OperationException(failure.orElseThrow(), "");
                     }
                 },
                 thrown -> {

@@ -170,10 +170,10 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
                 type -> type.equals(CONDITION)
                         || before.awaited().contains(type)
                         || (!readiness.isReady() && mayComeLater(type, before)));
-        String closed = awaitPorts(before, failure);
-        if (!closed.isEmpty()) {
+        Optional<String> closed = awaitPorts(before, failure);
+        if (closed.isPresent()) {
             throw new OperationException(
-                    "the ports do not open with it: " + closed, "See the member's log for details.");
+                    "the ports do not open with it: " + closed.orElseThrow(), "See the member's log for details.");
         }
     }
 
@@ -182,17 +182,17 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         return ports.belongTo(bundle);
     }
 
-    /** Why ports that were open before are not open again, or the empty string. */
-    private String awaitPorts(Baseline before, Supplier<String> failure) {
+    /** Waits until the ports are open again if they were open before, and returns the reason if they stay closed. */
+    private Optional<String> awaitPorts(Baseline before, Supplier<String> failure) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PORTS_SECONDS_MAX);
         while (before.offered().contains(ServiceRoles.PORTS_OPEN) && !ports.open()) {
             String reason = System.nanoTime() - end > 0 ? "timed out after " + PORTS_SECONDS_MAX + " s" : failure.get();
             if (!reason.isEmpty()) {
-                return reason;
+                return Optional.of(reason);
             }
             LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
         }
-        return "";
+        return Optional.empty();
     }
 
     /** Returns once the components of bundles that were just started work, or wait for a service. */
@@ -211,25 +211,25 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         refuseShutdown();
     }
 
-    /** Why the member has not recovered after a rollback; empty if it has, or only waits for its cluster. */
-    String verifyRollback(Baseline before, Supplier<String> failed) {
+    /** Waits for the member after a rollback, and returns why it has not recovered. Waiting for its cluster counts as recovered. */
+    Optional<String> verifyRollback(Baseline before, Supplier<String> failed) {
         Supplier<String> failure = orShutdown(failed);
         bundles.providers().awaitSettled();
-        String reason = readiness.await(before.member(), failure);
-        if (reason == null || (failure.get().isEmpty() && readiness.isStarting())) {
+        Optional<String> reason = Optional.ofNullable(readiness.await(before.member(), failure));
+        if (reason.isEmpty() || (failure.get().isEmpty() && readiness.isStarting())) {
             reason = awaitPorts(before, failure);
         }
-        return shuttingDown() ? "" : reason;
+        return shuttingDown() ? Optional.empty() : reason;
     }
 
     /**
      * The launcher's entry point. Takes {@link Baseline#toMap}, plus the key {@code rollback} after a rollback, and
-     * returns the problem or the empty string.
+     * returns the problem or the empty string. Launchers of earlier releases expect these types.
      */
     @Override
     public String apply(Map<String, Object> baseline, Supplier<String> failure) {
         if (baseline.containsKey("rollback")) {
-            return verifyRollback(Baseline.of(baseline), failure);
+            return verifyRollback(Baseline.of(baseline), failure).orElse("");
         }
         try {
             verify(Baseline.of(baseline), failure);

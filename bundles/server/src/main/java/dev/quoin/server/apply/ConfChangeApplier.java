@@ -67,7 +67,7 @@ final class ConfChangeApplier {
     }
 
     /** Applies a change, and returns why it was refused, or the empty string. */
-    String apply(StoreTxn txn, ConfChange change) throws IOException, UnknownEntryException {
+    String applyOrReturnRefusal(StoreTxn txn, ConfChange change) throws IOException, UnknownEntryException {
         if (change.changes().size() != 1) {
             throw new UnknownEntryException("ConfChangeV2");
         }

@@ -239,7 +239,7 @@ public final class EntryApplier implements Applier {
     private void applyEntry(StoreTxn txn, Entry entry) throws IOException, UnknownEntryException {
         if (entry.type() != EntryType.NORMAL) {
             ConfChange change = rafts.confChange(entry);
-            String refusal = confChanges.apply(txn, change);
+            String refusal = confChanges.applyOrReturnRefusal(txn, change);
             slow.entryBegins();
             answers.add(() -> proposed.answerConfChange(change.id(), refusal));
         } else if (entry.size() == 0) {

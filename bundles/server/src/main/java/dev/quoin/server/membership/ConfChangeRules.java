@@ -41,7 +41,7 @@ public final class ConfChangeRules {
         }
         ClusterMember known = membership.member(id);
         return switch (type) {
-            case ADD_NODE, ADD_LEARNER_NODE -> promote ? promotion(known) : addition(known, subject);
+            case ADD_NODE, ADD_LEARNER_NODE -> promote ? promotionRefusal(known) : additionRefusal(known, subject);
             case REMOVE_NODE -> known == null ? ID_NOT_FOUND : "";
             case UPDATE_NODE -> known == null ? ID_NOT_FOUND : urlRefusal(membership.members(), id, subject.peerUrls());
         };
@@ -59,14 +59,14 @@ public final class ConfChangeRules {
         };
     }
 
-    private static String promotion(@Nullable ClusterMember known) {
+    private static String promotionRefusal(@Nullable ClusterMember known) {
         if (known == null) {
             return ID_NOT_FOUND;
         }
         return known.learner() ? "" : NOT_LEARNER;
     }
 
-    private String addition(@Nullable ClusterMember known, ClusterMember subject) {
+    private String additionRefusal(@Nullable ClusterMember known, ClusterMember subject) {
         if (known != null) {
             return ID_EXISTS;
         }

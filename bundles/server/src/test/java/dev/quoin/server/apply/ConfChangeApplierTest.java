@@ -111,7 +111,7 @@ class ConfChangeApplierTest {
                 List.of(
                         new ConfChangeSingle(ConfChangeType.ADD_NODE, 3),
                         new ConfChangeSingle(ConfChangeType.REMOVE_NODE, 2)));
-        assertThatThrownBy(() -> applier.apply(members.store.begin(), joint))
+        assertThatThrownBy(() -> applier.applyOrReturnRefusal(members.store.begin(), joint))
                 .isInstanceOf(UnknownEntryException.class)
                 .hasMessageContaining("ConfChangeV2");
         assertThat(raft).isEmpty();
@@ -120,6 +120,6 @@ class ConfChangeApplierTest {
 
     private String apply(ConfChangeType type, long id, String context) throws Exception {
         byte[] bytes = context.getBytes(StandardCharsets.UTF_8);
-        return applier.apply(members.store.begin(), ConfChange.single(7, type, id, bytes));
+        return applier.applyOrReturnRefusal(members.store.begin(), ConfChange.single(7, type, id, bytes));
     }
 }

@@ -7,6 +7,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import org.ops4j.pax.exam.TestContainerException;
 
 /** Waits for a member's {@code /readyz}. */
@@ -19,17 +20,18 @@ final class Readiness {
     /** @throws TestContainerException with the member's reason if it does not serve in time */
     static void await(URI metricsUrl, Duration timeout) throws InterruptedException {
         long start = System.nanoTime();
-        for (String reason = reason(metricsUrl); !reason.isEmpty(); reason = reason(metricsUrl)) {
+        for (Optional<String> reason = whyNotReady(metricsUrl); reason.isPresent(); reason = whyNotReady(metricsUrl)) {
             if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) > 0) {
                 throw new TestContainerException("the member does not serve after " + timeout.toSeconds()
-                        + " s; check that the features include a storage engine, and the log above. " + reason);
+                        + " s; check that the features include a storage engine, and the log above. "
+                        + reason.orElseThrow());
             }
             Thread.sleep(POLL_MILLIS);
         }
     }
 
-    /** Empty if the member is ready. */
-    private static String reason(URI metricsUrl) {
+    /** Asks {@code /readyz}, and returns the answer or the error unless the member is ready. */
+    private static Optional<String> whyNotReady(URI metricsUrl) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) metricsUrl.resolve("/readyz").toURL().openConnection(Proxy.NO_PROXY);
@@ -38,16 +40,16 @@ final class Readiness {
             connection.setRequestProperty("Connection", "close");
             try {
                 if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
-                    return "";
+                    return Optional.empty();
                 }
                 InputStream body = connection.getErrorStream();
-                return "/readyz: " + connection.getResponseCode() + " "
-                        + (body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+                return Optional.of("/readyz: " + connection.getResponseCode() + " "
+                        + (body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8)));
             } finally {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return "/readyz: " + e;
+            return Optional.of("/readyz: " + e);
         }
     }
 }

@@ -95,7 +95,7 @@ record LimitKeys(Client client) {
                 .setName(RequestFilter.SETTINGS_ROLE)
                 .build();
         CompletableFuture<AuthRoleAddResponse> added = client.call(AuthGrpc.getRoleAddMethod(), add);
-        if (!failure(added).equals(EtcdError.ROLE_EXISTS.text())) {
+        if (!isError(failure(added), EtcdError.ROLE_EXISTS)) {
             deleteUnlessWrittenAfter(await(added).getHeader().getRevision());
         }
     }
@@ -119,10 +119,10 @@ record LimitKeys(Client client) {
     /** Whether members take the keys for limits. One without the auth bundle has no roles, and always does. */
     private boolean reserved() throws CommandException {
         CompletableFuture<AuthRoleGetResponse> role = getRole();
-        String failure = failure(role);
-        if (failure.equals(EtcdError.ROLE_NOT_FOUND.text())) {
+        Optional<String> failure = failure(role);
+        if (isError(failure, EtcdError.ROLE_NOT_FOUND)) {
             return false;
-        } else if (!failure.contains(NO_AUTH_BUNDLE)) {
+        } else if (!mentions(failure, NO_AUTH_BUNDLE)) {
             await(role);
         }
         return true;
@@ -130,7 +130,7 @@ record LimitKeys(Client client) {
 
     /** Whether there are keys that members do not take for limits. Only root can tell. */
     boolean areIgnored() throws CommandException {
-        return count(ALL) > 0 && failure(getRole()).equals(EtcdError.ROLE_NOT_FOUND.text());
+        return count(ALL) > 0 && isError(failure(getRole()), EtcdError.ROLE_NOT_FOUND);
     }
 
     private CompletableFuture<AuthRoleGetResponse> getRole() {
@@ -141,13 +141,21 @@ record LimitKeys(Client client) {
                         .build());
     }
 
-    /** Waits for a call, and returns why it failed; empty if it did not. */
-    static String failure(CompletableFuture<?> call) {
+    static boolean isError(Optional<String> failure, EtcdError error) {
+        return failure.filter(error.text()::equals).isPresent();
+    }
+
+    static boolean mentions(Optional<String> failure, String words) {
+        return failure.filter(reason -> reason.contains(words)).isPresent();
+    }
+
+    /** Waits for a call, and returns why it failed, if it did. */
+    static Optional<String> failure(CompletableFuture<?> call) {
         try {
             call.join();
-            return "";
+            return Optional.empty();
         } catch (CompletionException e) {
-            return Clients.reason(e);
+            return Optional.of(Clients.reason(e));
         }
     }
 

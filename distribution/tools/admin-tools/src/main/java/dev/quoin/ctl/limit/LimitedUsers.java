@@ -9,6 +9,7 @@ import dev.quoin.rpc.etcdserverpb.AuthUserListRequest;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds the limits of users that have no effect. What the cluster does not tell gives no warning. */
@@ -31,14 +32,15 @@ record LimitedUsers(Client client) {
     private boolean authenticationIsOff() {
         CompletableFuture<AuthStatusResponse> status =
                 client.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-        String failure = LimitKeys.failure(status);
+        Optional<String> failure = LimitKeys.failure(status);
         if (failure.isEmpty()) {
             return !status.join().getEnabled();
-        } else if (failure.contains("unknown method")) {
+        } else if (LimitKeys.mentions(failure, "unknown method")) {
             // Before 3.5 only a login tells.
             failure = LimitKeys.failure(
                     client.call(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance()));
         }
-        return failure.equals(EtcdError.AUTH_NOT_ENABLED.text()) || failure.contains(LimitKeys.NO_AUTH_BUNDLE);
+        return LimitKeys.isError(failure, EtcdError.AUTH_NOT_ENABLED)
+                || LimitKeys.mentions(failure, LimitKeys.NO_AUTH_BUNDLE);
     }
 }
