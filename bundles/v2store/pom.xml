@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>gocompat</artifactId>
+      <artifactId>common</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>

@@ -1,6 +1,7 @@
 package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.common.v2.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 

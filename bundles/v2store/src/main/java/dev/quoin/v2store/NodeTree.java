@@ -2,6 +2,7 @@ package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Growth;
+import dev.quoin.common.v2.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.common.v2.ErrorCode;
 import dev.quoin.gocompat.json.JsonOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.quoin.v2.v2v3;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.common.v2.ErrorCode;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -15,31 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of v3 transactions, and the errors that their outcomes stand for. */
 final class Ops {
-
-    /** etcd's v2 errors. */
-    enum Refusal {
-        KEY_NOT_FOUND(100, "Key not found"),
-        COMPARE_FAILED(101, "Compare failed"),
-        NOT_A_FILE(102, "Not a file"),
-        NOT_A_DIRECTORY(104, "Not a directory"),
-        KEY_EXISTS(105, "Key already exists"),
-        ROOT_READ_ONLY(107, "Root is read only"),
-        DIRECTORY_NOT_EMPTY(108, "Directory not empty");
-
-        private final int code;
-        private final String message;
-
-        Refusal(int code, String message) {
-            this.code = code;
-            this.message = message;
-        }
-
-        <T> CompletableFuture<T> at(String cause, long index) {
-            return CompletableFuture.failedFuture(new V2Exception(code, message, KeyLayout.text(cause), index));
-        }
-    }
-
     private Ops() {}
+
+    /** Returns a future that has failed with a v2 error. */
+    static <T> CompletableFuture<T> refuse(ErrorCode error, String cause, long index) {
+        return CompletableFuture.failedFuture(error.at(KeyLayout.text(cause), index));
+    }
 
     static RequestOp get(ByteString key) {
         return RequestOp.newBuilder()

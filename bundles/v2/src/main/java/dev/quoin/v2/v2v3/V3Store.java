@@ -6,10 +6,10 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.v2store.V2Event;
-import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.common.v2.ErrorCode;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.Request;
@@ -128,10 +128,7 @@ public final class V3Store implements KeyStore {
             boolean compacted =
                     EtcdError.COMPACTED.text().equals(HttpError.unwrap(failure).getMessage());
             String cause = "the requested history has been compacted [" + since + "]";
-            return CompletableFuture.failedFuture(
-                    compacted
-                            ? new V2Exception(401, "The event in requested index is outdated and cleared", cause, index)
-                            : failure);
+            return CompletableFuture.failedFuture(compacted ? ErrorCode.HISTORY_CLEARED.at(cause, index) : failure);
         }));
     }
 
@@ -158,7 +155,7 @@ public final class V3Store implements KeyStore {
                         .thenApply(children -> new V2Event("get", with(top, children), null, false, index));
             }
             return file == null
-                    ? Ops.Refusal.KEY_NOT_FOUND.at(path, index)
+                    ? Ops.refuse(ErrorCode.KEY_NOT_FOUND, path, index)
                     : CompletableFuture.completedFuture(new V2Event("get", layout.node(file), null, false, index));
         });
     }

@@ -6,6 +6,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
+import dev.quoin.common.v2.ErrorCode;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
@@ -13,7 +14,6 @@ import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.mvccpb.KeyValue;
-import dev.quoin.v2.v2v3.Ops.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -53,7 +53,7 @@ final class V3Write {
         boolean compares =
                 request.getPrevIndex() != 0 || !request.getPrevValueBytes().isEmpty();
         if (KeyLayout.isRoot(path)) {
-            return Refusal.ROOT_READ_ONLY.at(path, 0);
+            return Ops.refuse(ErrorCode.ROOT_READ_ONLY, path, 0);
         }
         if (request.getMethod().equals("DELETE")) {
             if (compares) {
@@ -91,12 +91,12 @@ final class V3Write {
         TxnRequest.Builder read = TxnRequest.newBuilder();
         keys.forEach(key -> read.addSuccess(Ops.get(key)));
         return txn.apply(read).thenCompose(state -> {
-            Refusal refusal = conflict(action, state);
-            if (refusal == Refusal.KEY_EXISTS && !target.equals(path)) {
+            ErrorCode refusal = conflict(action, state);
+            if (refusal == ErrorCode.KEY_EXISTS && !target.equals(path)) {
                 return make(action, attempt + 1);
             }
             return refusal != null
-                    ? refusal.at(path, Ops.index(state))
+                    ? Ops.refuse(refusal, path, Ops.index(state))
                     : txn.apply(creation(action, keys, state))
                             .thenCompose(written -> written.getSucceeded()
                                     ? written(action, keys.get(request.getDir() ? 1 : 0), written)
@@ -105,21 +105,21 @@ final class V3Write {
     }
 
     /** {@code state} holds a file and a directory for each level, the node's own first. */
-    private @Nullable Refusal conflict(String action, TxnResponse state) {
+    private @Nullable ErrorCode conflict(String action, TxnResponse state) {
         boolean file = Ops.found(state, 0) != null;
         boolean directory = Ops.found(state, 1) != null;
         if (action.equals("create") && (file || directory)) {
-            return Refusal.KEY_EXISTS;
+            return ErrorCode.KEY_EXISTS;
         }
         for (int i = 2; i < state.getResponsesCount(); i += 2) {
             if (Ops.found(state, i) != null) {
-                return Refusal.NOT_A_DIRECTORY;
+                return ErrorCode.NOT_A_DIRECTORY;
             }
         }
         if (request.getDir()) {
-            return file ? Refusal.NOT_A_DIRECTORY : null;
+            return file ? ErrorCode.NOT_A_DIRECTORY : null;
         }
-        return directory ? Refusal.NOT_A_FILE : null;
+        return directory ? ErrorCode.NOT_A_FILE : null;
     }
 
     private TxnRequest.Builder creation(String action, List<ByteString> keys, TxnResponse state) {
@@ -139,7 +139,7 @@ final class V3Write {
         return txn.apply(writing("update", Ops.put(key, request.getValBytes())).addCompare(Ops.exists(key, true)))
                 .thenCompose(response -> response.getSucceeded()
                         ? written("update", key, response)
-                        : Refusal.NOT_A_FILE.at(path, Ops.index(response)));
+                        : Ops.refuse(ErrorCode.NOT_A_FILE, path, Ops.index(response)));
     }
 
     private CompletableFuture<V2Event> compareAnd(String action, RequestOp operation) {
@@ -184,8 +184,8 @@ final class V3Write {
             if (response.getSucceeded()) {
                 return written("delete", key, response);
             }
-            Refusal refusal = Ops.found(response, 1) == null ? Refusal.KEY_EXISTS : Refusal.DIRECTORY_NOT_EMPTY;
-            return refusal.at(path, Ops.index(response));
+            ErrorCode refusal = Ops.found(response, 1) == null ? ErrorCode.KEY_EXISTS : ErrorCode.DIRECTORY_NOT_EMPTY;
+            return Ops.refuse(refusal, path, Ops.index(response));
         });
     }
 
@@ -204,7 +204,8 @@ final class V3Write {
         KeyValue file = Ops.found(response, 0);
         long index = Ops.index(response);
         if (file == null) {
-            return (Ops.found(response, 1) == null ? Refusal.KEY_NOT_FOUND : Refusal.NOT_A_FILE).at(path, index);
+            return Ops.refuse(
+                    Ops.found(response, 1) == null ? ErrorCode.KEY_NOT_FOUND : ErrorCode.NOT_A_FILE, path, index);
         }
         StringJoiner cause = new StringJoiner(" ");
         ByteString expected = request.getPrevValueBytes();
@@ -216,7 +217,7 @@ final class V3Write {
         if (request.getPrevIndex() != 0 && request.getPrevIndex() != modified) {
             cause.add("[" + Long.toUnsignedString(request.getPrevIndex()) + " != " + modified + "]");
         }
-        return Refusal.COMPARE_FAILED.at(cause.toString(), index);
+        return Ops.refuse(ErrorCode.COMPARE_FAILED, cause.toString(), index);
     }
 
     /** The event of a transaction whose first operation put or deleted the key. */

@@ -41,6 +41,7 @@ final class ClassesTest {
             "dev.quoin.common.netty",
             "dev.quoin.common.prometheus",
             "dev.quoin.common.token",
+            "dev.quoin.common.v2",
             "dev.quoin.gocompat.asn1",
             "dev.quoin.gocompat.errors",
             "dev.quoin.gocompat.flags",

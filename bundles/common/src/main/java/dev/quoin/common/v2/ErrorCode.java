@@ -1,9 +1,9 @@
-package dev.quoin.v2store;
+package dev.quoin.common.v2;
 
 import dev.quoin.api.v2store.V2Exception;
 
-/** etcd's error codes for operations on the tree. */
-enum ErrorCode {
+/** etcd's error codes for operations on keys, which the v2 store and its emulation on v3 both return. */
+public enum ErrorCode {
     KEY_NOT_FOUND(100, "Key not found"),
     COMPARE_FAILED(101, "Compare failed"),
     NOT_A_FILE(102, "Not a file"),
@@ -21,11 +21,12 @@ enum ErrorCode {
         this.message = message;
     }
 
-    V2Exception at(String cause, long index) {
+    /** Returns the error for a cause, such as a key, at an index of the store. */
+    public V2Exception at(String cause, long index) {
         return new V2Exception(code, message, cause, index);
     }
 
-    int code() {
+    public int code() {
         return code;
     }
 }
