@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.operator.plan.ClusterState.Feature;
 import dev.quoin.operator.plan.ClusterState.Flag;
+import dev.quoin.operator.plan.SimulatedCluster.Calls;
+import dev.quoin.operator.plan.SimulatedCluster.Execution;
 import dev.quoin.operator.plan.SimulatedDefects.Defect;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +31,7 @@ final class PlannerPropertyTest {
     private static final List<Set<Feature>> VERSIONS =
             List.of(MODERN, MODERN, Set.of(Feature.LEADER_TRANSFER), Set.of());
 
-    private final Set<String> kinds = new TreeSet<>();
+    private final Set<String> stepKindsSeen = new TreeSet<>();
 
     @Test
     void keepsQuorumAndDataAndConvergesAfterAnyFaultsAndKills() {
@@ -38,14 +40,14 @@ final class PlannerPropertyTest {
         for (long seed : Seeds.timed(SEEDS).fixedByDefault().after(45121048883323L, 41841121113260L, 53752465131745L)) {
             histories++;
             try {
-                converged += history(new Random(seed * 0x9E3779B97F4A7C15L)) ? 1 : 0;
+                converged += runHistory(new Random(seed * 0x9E3779B97F4A7C15L)) ? 1 : 0;
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
             }
         }
         if (Seeds.given().isEmpty()) {
             assertThat(converged).isGreaterThan(histories / 2);
-            assertThat(kinds).hasSameSizeAs(Step.class.getPermittedSubclasses());
+            assertThat(stepKindsSeen).hasSameSizeAs(Step.class.getPermittedSubclasses());
         }
     }
 
@@ -56,7 +58,7 @@ final class PlannerPropertyTest {
         Set<String> before = Set.copyOf(cluster.members.keySet());
         cluster.spec = spec;
         for (int i = 0; i < CHAOS_PASSES; i++) {
-            pass(cluster, false, false);
+            pass(cluster);
         }
         assertThat(cluster.members).hasSize(4).containsKeys(before.toArray(String[]::new));
 
@@ -109,16 +111,16 @@ final class PlannerPropertyTest {
         String dead = cluster.voters().get(0);
         cluster.pods.get(dead).hung = true;
         for (int i = 0; i < CHAOS_PASSES; i++) {
-            pass(cluster, false, false);
+            pass(cluster);
         }
         assertThat(cluster.voters()).hasSize(3).doesNotContain(dead);
     }
 
     private void assertStops(SimulatedCluster cluster) {
         for (int i = 0; i < CHAOS_PASSES; i++) {
-            pass(cluster, false, false);
+            pass(cluster);
         }
-        assertThat(pass(cluster, false, false)).isInstanceOf(Step.Stop.class);
+        assertThat(pass(cluster)).isInstanceOf(Step.Stop.class);
     }
 
     @Test
@@ -151,7 +153,7 @@ final class PlannerPropertyTest {
             }
         }
         for (int i = 0; i < CHAOS_PASSES; i++) {
-            pass(cluster, false, false);
+            pass(cluster);
         }
         assertThat(cluster.quorum()).isFalse();
         cluster.spec = 1;
@@ -166,7 +168,7 @@ final class PlannerPropertyTest {
         cluster.loadTime = timeouts * SimulatedCluster.TIMEOUT;
         cluster.end(drained, Flag.TERMINATING);
         for (int i = 0; i < 2 * SimulatedCluster.TIMEOUT; i++) {
-            pass(cluster, false, false);
+            pass(cluster);
         }
         cluster.loadTime = 0;
         assertConverges(cluster);
@@ -181,7 +183,8 @@ final class PlannerPropertyTest {
         return cluster;
     }
 
-    private boolean history(Random random) {
+    /** Runs one random history, and returns whether the cluster has converged; it cannot if a majority has lost its data. */
+    private boolean runHistory(Random random) {
         SimulatedCluster cluster = new SimulatedCluster(random, VERSIONS.get(random.nextInt(VERSIONS.size())));
         cluster.size = 1 + random.nextInt(5);
         cluster.volumes = random.nextInt(3) > 0;
@@ -194,9 +197,11 @@ final class PlannerPropertyTest {
             if (random.nextInt(20) == 0) {
                 // The API server or etcd refuses the step.
                 cluster.tick();
-                Planner.next(cluster.observe(false));
+                Planner.next(cluster.observe());
             } else {
-                pass(cluster, random.nextInt(8) == 0, random.nextInt(4) == 0);
+                Calls calls = random.nextInt(8) == 0 ? Calls.SOME_TIME_OUT : Calls.ALL_ANSWERED;
+                Execution execution = random.nextInt(4) == 0 ? Execution.OPERATOR_KILLED : Execution.COMPLETE;
+                pass(cluster, calls, execution);
             }
         }
         cluster.quota = Integer.MAX_VALUE;
@@ -208,7 +213,7 @@ final class PlannerPropertyTest {
         cluster.pods.values().forEach(pod -> pod.hung = false);
         if (cluster.bootstrapped && !cluster.majorityHasData()) {
             for (int i = 0; i < CHAOS_PASSES; i++) {
-                pass(cluster, false, false);
+                pass(cluster);
             }
             return false;
         }
@@ -263,20 +268,25 @@ final class PlannerPropertyTest {
         }
     }
 
-    private Step pass(SimulatedCluster cluster, boolean unlucky, boolean killed) {
+    /** Runs one pass of the operator without faults, and returns its step. */
+    private Step pass(SimulatedCluster cluster) {
+        return pass(cluster, Calls.ALL_ANSWERED, Execution.COMPLETE);
+    }
+
+    private Step pass(SimulatedCluster cluster, Calls calls, Execution execution) {
         cluster.tick();
-        Step step = Planner.next(cluster.observe(unlucky));
-        kinds.add(step.getClass().getSimpleName());
-        cluster.apply(step, killed);
+        Step step = Planner.next(cluster.observe(calls));
+        stepKindsSeen.add(step.getClass().getSimpleName());
+        cluster.apply(step, execution);
         return step;
     }
 
     private void assertConverges(SimulatedCluster cluster) {
-        Step step = pass(cluster, false, false);
+        Step step = pass(cluster);
         for (int i = 0; i < CALM_PASSES_MAX && !(step instanceof Step.Done); i++) {
-            step = pass(cluster, false, false);
+            step = pass(cluster);
         }
-        ClusterState state = cluster.observe(false);
+        ClusterState state = cluster.observe();
         assertThat(step).as("the step for %s", state).isEqualTo(new Step.Done());
         assertThat(Readiness.of(state).reason()).isEqualTo(cluster.specs.alarms.isEmpty() ? "Ready" : "Alarm");
         assertThat(state.members()).hasSize(cluster.size).allSatisfy(member -> {

@@ -245,10 +245,26 @@ final class SimulatedCluster {
         }
     }
 
-    /** What the operator sees. If it is unlucky, some of its calls to members time out. */
-    ClusterState observe(boolean unlucky) {
+    /** How the operator's calls to running members end during an observation. */
+    enum Calls {
+        ALL_ANSWERED,
+        SOME_TIME_OUT
+    }
+
+    /** How far the operator gets with a step. If it is killed, only the first of two requests takes effect. */
+    enum Execution {
+        COMPLETE,
+        OPERATOR_KILLED
+    }
+
+    /** Returns what the operator sees if all running members answer. */
+    ClusterState observe() {
+        return observe(Calls.ALL_ANSWERED);
+    }
+
+    ClusterState observe(Calls calls) {
         List<String> answering = members.keySet().stream()
-                .filter(name -> up(name) && !(unlucky && random.nextInt(3) == 0))
+                .filter(name -> up(name) && !(calls == Calls.SOME_TIME_OUT && random.nextInt(3) == 0))
                 .toList();
         boolean listed = answering.stream().anyMatch(voters()::contains);
         List<ClusterState.Member> list = new ArrayList<>();
@@ -316,8 +332,9 @@ final class SimulatedCluster {
         return flags;
     }
 
-    /** Executes a step. If the operator is killed meanwhile, only the first of two requests takes effect. */
-    void apply(Step step, boolean killed) {
+    /** Executes a step, and checks that it costs neither the quorum nor the last copy of the data. */
+    void apply(Step step, Execution execution) {
+        boolean killed = execution == Execution.OPERATOR_KILLED;
         boolean hadQuorum = quorum();
         boolean hadData = latestWriteIsStored();
         boolean secondVoter = step.equals(new Step.AddMember(false)) && members.size() == 1;

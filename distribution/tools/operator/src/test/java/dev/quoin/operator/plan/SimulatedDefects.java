@@ -72,7 +72,9 @@ final class SimulatedDefects {
             rejection = new Findings.Rejection(reject.member().id(), reject.reason());
             rejectedSpec = cluster.spec;
             if (!killed) {
-                cluster.apply(new Step.RemoveMember(reject.member(), Step.Cause.UNNEEDED), false);
+                cluster.apply(
+                        new Step.RemoveMember(reject.member(), Step.Cause.UNNEEDED),
+                        SimulatedCluster.Execution.COMPLETE);
             }
         } else if (step instanceof Step.Disarm disarm) {
             assertThat(cluster.members.keySet())
