@@ -40,17 +40,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member whose values take more than its heap and its direct memory. With {@code -Dfull} it lists 1.2 GB. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/** Each test has a member of its own, whose values take more than its heap and its direct memory. With {@code -Dfull} it lists 1.2 GB. */
 @Tag("long")
 class LargeResponsesTest {
     private static final int KEYS = 100;
@@ -61,13 +57,27 @@ class LargeResponsesTest {
     private static final RangeRequest ALL =
             RangeRequest.newBuilder().setKey(FROM).setRangeEnd(END).build();
 
-    private static Path data;
-    private static Server server;
+    @TempDir
+    Path directory;
 
-    @BeforeAll
-    static void fill(@TempDir Path directory) throws IOException {
-        data = directory.resolve("data");
-        start();
+    private Server server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = Server.start(Kind.QUOIN, directory.resolve("data"), SMALL, "--compatibility-level=3.7");
+    }
+
+    /** Checks that the member has survived the test, and stops it. */
+    @AfterEach
+    void stop() throws IOException {
+        try (Server member = server;
+                Connection client = new Connection(member)) {
+            assertThat(client.keyValues().put(put(0).build()).hasHeader()).isTrue();
+            assertIs(client.keyValues().range(single(0)).getKvs(0), 0);
+        }
+    }
+
+    private void fill() throws IOException {
         try (Connection client = new Connection(server)) {
             for (int i = 0; i < KEYS; i++) {
                 client.keyValues().put(put(i).build());
@@ -75,18 +85,9 @@ class LargeResponsesTest {
         }
     }
 
-    private static void start() throws IOException {
-        server = Server.start(Kind.QUOIN, data, SMALL, "--compatibility-level=3.7");
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        server.close();
-    }
-
     @Test
-    @Order(1)
     void answersLargeRangesAtOnceAndWhole() throws Exception {
+        fill();
         try (Connection client = new Connection(server)) {
             List<Connection.Call<RangeResponse>> calls = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
@@ -102,8 +103,8 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(2)
     void streamsARangeInChunksOfWhichOnlyTheLastHasAHeader() throws Exception {
+        fill();
         try (Connection client = new Connection(server)) {
             Connection.Call<RangeStreamResponse> call = client.call(KVGrpc.getRangeStreamMethod(), ALL);
             int keys = 0;
@@ -128,8 +129,8 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(3)
     void servesOthersWhileAClientReadsNoneOfItsResponses() throws Exception {
+        fill();
         try (Connection deaf = new Connection(server);
                 Connection client = new Connection(server)) {
             List<Connection.Call<RangeResponse>> unread = new ArrayList<>();
@@ -149,8 +150,8 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(4)
     void keepsMaintenanceAliveWhileClientsReadNothingOfTheirSnapshots() throws Exception {
+        fill();
         SnapshotRequest snapshot = SnapshotRequest.getDefaultInstance();
         try (Connection deaf = new Connection(server);
                 Connection other = new Connection(server);
@@ -177,8 +178,8 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(5)
     void answersAWritingTransactionWithLargeReadsAndStartsAgainAfterIt() throws Exception {
+        fill();
         RequestOp.Builder list = RequestOp.newBuilder().setRequestRange(ALL);
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put(0).setPrevKv(true)))
@@ -193,11 +194,14 @@ class LargeResponsesTest {
         server.kill();
         server.close();
         start();
+        try (Connection client = new Connection(server)) {
+            assertWhole(client.keyValues().range(ALL).getKvsList());
+        }
     }
 
     @Test
-    @Order(6)
     void deletesEverythingWithItsPreviousValuesWhileItIsWatched() throws Exception {
+        fill();
         try (Connection client = new Connection(server);
                 Connection watching = new Connection(server)) {
             Connection.Call<WatchResponse> plain = watching.watch(watchAll());
@@ -224,7 +228,6 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(7)
     void cancelsAWatcherOfARevisionThatIsTooLargeEvenAfterCompression() throws Exception {
         try (Connection client = new Connection(server);
                 Connection watching = new Connection(server)) {
@@ -252,7 +255,6 @@ class LargeResponsesTest {
     }
 
     @Test
-    @Order(8)
     void answersEtcdctlInPieces() throws Exception {
         int keys = Seeds.full() ? 1200 : 10;
         try (Connection client = new Connection(server)) {
