@@ -2,6 +2,7 @@ package dev.quoin.itests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.QuoinRelease;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What each release offered is still offered. The files in {@code testdata/released} are never rewritten. */
 final class ReleaseTest {
@@ -27,24 +28,24 @@ final class ReleaseTest {
 
     @ParameterizedTest
     @CsvSource({
-        "4673fa6e, api",
-        "4673fa6e, rpc",
-        "4673fa6e, junit",
-        "a66e5eef, api",
-        "a66e5eef, rpc",
-        "a66e5eef, client",
-        "a66e5eef, junit",
-        "a66e5eef, exam",
-        "009135ff, api",
-        "009135ff, rpc",
-        "009135ff, client",
-        "009135ff, junit",
-        "009135ff, exam"
+        "EARLY_BUILD_1, api",
+        "EARLY_BUILD_1, rpc",
+        "EARLY_BUILD_1, junit",
+        "EARLY_BUILD_2, api",
+        "EARLY_BUILD_2, rpc",
+        "EARLY_BUILD_2, client",
+        "EARLY_BUILD_2, junit",
+        "EARLY_BUILD_2, exam",
+        "EARLY_BUILD_3, api",
+        "EARLY_BUILD_3, rpc",
+        "EARLY_BUILD_3, client",
+        "EARLY_BUILD_3, junit",
+        "EARLY_BUILD_3, exam"
     })
-    void exportedTypesOnlyGrow(String release, String folder) throws IOException {
+    void exportedTypesOnlyGrow(QuoinRelease release, String folder) throws IOException {
         NavigableSet<String> released;
         try (InputStream in = new GZIPInputStream(
-                Files.newInputStream(RELEASED.resolve(release).resolve(folder + ".txt.gz")))) {
+                Files.newInputStream(RELEASED.resolve(release.commit()).resolve(folder + ".txt.gz")))) {
             released = new TreeSet<>(new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList());
@@ -67,16 +68,16 @@ final class ReleaseTest {
      * of the package, it imports up to the next minor version.
      */
     @ParameterizedTest
-    @ValueSource(
-            strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
-    void theImportRangesOfEarlierBundlesMatchAnExport(String release) throws IOException {
+    @EnumSource
+    void theImportRangesOfEarlierBundlesMatchAnExport(QuoinRelease release) throws IOException {
         List<String> now = new ArrayList<>();
         for (String folder : List.of("api", "rpc", "client")) {
             BuiltBundle.of(folder)
                     .header("Export-Package")
                     .forEach((name, attributes) -> now.add(name.replace("~", "") + " " + attributes.getVersion()));
         }
-        for (String released : Files.readAllLines(RELEASED.resolve(release).resolve("packages.txt"))) {
+        for (String released :
+                Files.readAllLines(RELEASED.resolve(release.commit()).resolve("packages.txt"))) {
             String range =
                     hasProviderType(released.split(" ", -1)[0]) ? released + "." : released.replaceFirst("\\d+$", "");
             assertThat(now).as(released).anyMatch(export -> export.startsWith(range));
@@ -101,15 +102,16 @@ final class ReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
-    void flagsAndFeaturesKeepTheirNames(String release) throws IOException {
+    @EnumSource
+    void flagsAndFeaturesKeepTheirNames(QuoinRelease release) throws IOException {
         assertThat(names(
                         "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",
                         "(?m)^([\\w.-]+) \\|"))
-                .containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("flags.txt")));
+                .containsAll(
+                        Files.readAllLines(RELEASED.resolve(release.commit()).resolve("flags.txt")));
         assertThat(names("features/src/main/feature/feature.xml", "<feature name=\"([^\"]+)\""))
-                .containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("features.txt")));
+                .containsAll(
+                        Files.readAllLines(RELEASED.resolve(release.commit()).resolve("features.txt")));
     }
 
     @Test

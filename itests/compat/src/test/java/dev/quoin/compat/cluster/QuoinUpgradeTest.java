@@ -7,6 +7,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Tools;
 import java.io.IOException;
@@ -30,20 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class QuoinUpgradeTest {
-    private static final Release LAST = new Release("1b2bee74", "1.4.0");
-    private static final Release BEFORE_LAST = new Release("0c34067b", "1.3.0");
+    private static final QuoinRelease LAST = QuoinRelease.V1_4_0;
+    private static final QuoinRelease BEFORE_LAST = QuoinRelease.V1_3_0;
     private static final String ROOT = "--user=root:root";
     private static final String UPDATED_V3 = "(?m)^dev.quoin.v3 .* yes";
     private static final String ROCKSDB = "rocksdb";
     private static final String ROCKSDB_JAR = "backend.rocksdb.jar";
-
-    private record Release(String commit, String version) {
-        Path home() {
-            Path home = Path.of("target/releases", commit).toAbsolutePath();
-            assertThat(home).as("run itests/compat/releases/build %s", commit).isDirectory();
-            return home;
-        }
-    }
 
     @TempDir
     Path directory;
@@ -69,14 +62,14 @@ final class QuoinUpgradeTest {
     @Test
     void rollingWithOneListFromTheLastReleaseAndBackLosesNothing() throws Exception {
         listed = true;
-        deployment = new UpgradeDeployment(directory.resolve("deployment"), LAST.home(), ROOT);
+        deployment = new UpgradeDeployment(directory.resolve("deployment"), home(LAST), ROOT);
         rollForwardBackAndForward(LAST);
     }
 
     @Test
     void theListChangesInAMixedClusterOnTheWayFromTheLastReleaseAndBack() throws Exception {
         listed = true;
-        earlier = LAST.home();
+        earlier = home(LAST);
         long lease = startCluster();
         List<Server> founders = List.copyOf(cluster.members());
         Set<String> voters = voters();
@@ -152,7 +145,7 @@ final class QuoinUpgradeTest {
 
     @Test
     void rollingFromTheReleaseBeforeItAndBackLosesNothing() throws Exception {
-        deployment = new UpgradeDeployment(directory.resolve("deployment"), BEFORE_LAST.home(), ROOT);
+        deployment = new UpgradeDeployment(directory.resolve("deployment"), home(BEFORE_LAST), ROOT);
         rollForwardBackAndForward(BEFORE_LAST);
     }
 
@@ -162,10 +155,10 @@ final class QuoinUpgradeTest {
         rollForwardBackAndForward(BEFORE_LAST);
     }
 
-    private void rollForwardBackAndForward(Release release) throws Exception {
+    private void rollForwardBackAndForward(QuoinRelease release) throws Exception {
         String announced = Pattern.quote(release.version());
         earlierVersion = release.version();
-        earlier = release.home();
+        earlier = home(release);
         long lease = startCluster();
         Server first = cluster.member(0);
         earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
@@ -390,5 +383,14 @@ final class QuoinUpgradeTest {
 
     private Path archive() {
         return directory.resolve("archive");
+    }
+
+    /** Returns the distribution of a release, which must have been built before. */
+    private static Path home(QuoinRelease release) {
+        Path home = Path.of("target/releases", release.commit()).toAbsolutePath();
+        assertThat(home)
+                .as("run itests/compat/releases/build %s", release.commit())
+                .isDirectory();
+        return home;
     }
 }

@@ -9,6 +9,7 @@ import dev.quoin.client.Client;
 import dev.quoin.client.shaded.ShadedTransport;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.tls.LoopbackCertificate;
@@ -42,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClientHostsTest {
     private static final Path CHECK = Path.of("projects/client-check");
     private static final Path OLDEST = Path.of("target/oldest");
-    private static final Path RELEASE_1_0_0 = Path.of("../compat/target/releases/e1b16f58");
+    private static final Path RELEASE_1_0_0 = Path.of("../compat/target/releases", QuoinRelease.V1_0_0.commit());
     private static final String BUILT = "target/classes" + File.pathSeparator + "target/dependency/*";
 
     private static Server etcd;
@@ -123,7 +124,7 @@ final class ClientHostsTest {
     @Tag("long")
     void aProgramCompiledAgainstRelease100RunsOnTheNewestLibrariesAndOnTheJarsOfTheArchive() throws IOException {
         assertThat(RELEASE_1_0_0)
-                .as("run itests/compat/releases/build e1b16f58")
+                .as("run itests/compat/releases/build %s", QuoinRelease.V1_0_0.commit())
                 .isDirectory();
         HostProject host = HostProject.copy("client-alone", directory);
         host.maven("compile");

@@ -7,6 +7,7 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,12 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class DeployMixedTest {
     private static final Path EARLIER = Path.of(
-                    System.getProperty("quoin.earlier", "../compat/target/releases/38322e2e"))
+                    System.getProperty("quoin.earlier", "../compat/target/releases/" + QuoinRelease.V1_1_0.commit()))
             .toAbsolutePath();
 
     @Test
     void deploysFailsAndRollsBack(@TempDir Path directory) throws IOException {
-        assertThat(EARLIER).as("run itests/compat/releases/build 38322e2e").isDirectory();
+        assertThat(EARLIER)
+                .as("run itests/compat/releases/build %s", QuoinRelease.V1_1_0.commit())
+                .isDirectory();
         Deployer deployer = new Deployer(directory.resolve("operator"));
         BadBundle bundle = new BadBundle(directory, deployer);
         try (Cluster cluster = Members.startThree(

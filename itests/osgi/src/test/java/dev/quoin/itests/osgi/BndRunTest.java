@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The example {@code bndrun}, resolved against the distribution's index and run by bnd's command line. */
 @Tag("long")
@@ -43,10 +44,14 @@ final class BndRunTest {
         run(Path.of(System.getProperty("quoin.examples"), "bndrun"));
     }
 
+    static List<QuoinRelease> releasesWithTheExample() {
+        return QuoinRelease.EARLY_BUILD_3.andLater();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74"})
-    void theExampleOfAReleaseStillRuns(String commit) throws Exception {
-        run(new ReleasedSources(commit, directory).example("bndrun"));
+    @MethodSource("releasesWithTheExample")
+    void theExampleOfAReleaseStillRuns(QuoinRelease release) throws Exception {
+        run(new ReleasedSources(release, directory).example("bndrun"));
     }
 
     @Test
@@ -124,8 +129,8 @@ final class BndRunTest {
                                 .contains("applied"));
                 run.stop();
             }
-            // The example of 009135ff asks neither for an orderly stop nor for a data directory.
-            if (!source.toString().contains("009135ff")) {
+            // The example of the last early build asks neither for an orderly stop nor for a data directory.
+            if (!source.toString().contains(QuoinRelease.EARLY_BUILD_3.commit())) {
                 assertThat(etcd.print("lease", "list")).contains("found 0 leases");
                 assertThat(example.resolve("data/quoin.config")).content().contains("/quoin/config/app=");
             }

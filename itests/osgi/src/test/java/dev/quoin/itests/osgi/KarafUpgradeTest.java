@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafUpgradeTest {
-    private static final String COMMIT = "1b2bee74";
-    private static final String OLD = "1.4.0";
+    private static final String COMMIT = QuoinRelease.V1_4_0.commit();
+    private static final String OLD = QuoinRelease.V1_4_0.version();
     private static final Path OLD_KAR = Path.of(
                     System.getProperty("quoin.earlier.kar", "../compat/target/releases/" + COMMIT + "/quoin.kar"))
             .toAbsolutePath();

@@ -6,6 +6,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Shell;
 import io.grpc.Status;
@@ -49,8 +50,8 @@ final class ReleasedBundlesTest {
 
     @BeforeAll
     static void build(@TempDir Path directory) throws Exception {
-        for (String commit : ReleasedSources.COMMITS) {
-            ReleasedSources release = new ReleasedSources(commit, directory);
+        for (QuoinRelease earlier : QuoinRelease.values()) {
+            ReleasedSources release = new ReleasedSources(earlier, directory);
             for (boolean binary : List.of(true, false)) {
                 Map<String, Path> jars = new TreeMap<>();
                 for (String name : BUNDLES) {
@@ -58,10 +59,10 @@ final class ReleasedBundlesTest {
                         jars.put("com.example." + Path.of(name).getFileName(), release.bundle(name, binary));
                     }
                 }
-                BUILDS.put(commit + (binary ? " as binaries" : " recompiled"), jars);
+                BUILDS.put(earlier + (binary ? " as binaries" : " recompiled"), jars);
             }
         }
-        assertThat(BUILDS.get("e1b16f58 as binaries")).hasSameSizeAs(BUNDLES);
+        assertThat(BUILDS.get(QuoinRelease.V1_0_0 + " as binaries")).hasSameSizeAs(BUNDLES);
     }
 
     @Test
@@ -104,7 +105,7 @@ final class ReleasedBundlesTest {
                             .replace("bundle uninstall", "bundle:uninstall")
                             .replace("backend switch", "quoin:backend switch")));
             first.shell("bundle:install -s "
-                    + BUILDS.get("e1b16f58 as binaries")
+                    + BUILDS.get(QuoinRelease.V1_0_0 + " as binaries")
                             .get("com.example.jsonfilter")
                             .toUri() + "; feature:install quoin-singleton");
         }

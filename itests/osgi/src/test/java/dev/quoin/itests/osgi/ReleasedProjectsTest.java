@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
@@ -40,12 +41,13 @@ final class ReleasedProjectsTest {
     @TestFactory
     List<DynamicTest> runWithThisVersion(@TempDir Path directory) throws Exception {
         List<DynamicTest> tests = new ArrayList<>();
-        for (String commit : ReleasedSources.COMMITS) {
-            ReleasedSources release = new ReleasedSources(commit, directory);
+        for (QuoinRelease earlier : QuoinRelease.values()) {
+            ReleasedSources release = new ReleasedSources(earlier, directory);
             release.upgradePoms();
             // ReleasedBundlesTest and BndRunTest have the other two.
             for (Path project : ReleasedSources.files(release.example(""), "(?!leader-election|bndrun)[\\w-]+")) {
-                tests.add(DynamicTest.dynamicTest(commit + " " + project.getFileName(), () -> check(release, project)));
+                tests.add(
+                        DynamicTest.dynamicTest(earlier + " " + project.getFileName(), () -> check(release, project)));
             }
         }
         tests.removeIf(test -> !test.getDisplayName().matches(System.getProperty("rows", ".*")));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aQute.bnd.osgi.Builder;
 import aQute.bnd.osgi.Jar;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Shell;
 import java.io.File;
 import java.io.IOException;
@@ -27,9 +28,6 @@ import java.util.stream.Stream;
  * API, the client and the kits, and import the versions of its packages and libraries. That spares a build of each release.
  */
 final class ReleasedSources {
-    static final List<String> COMMITS =
-            List.of("4673fa6e", "a66e5eef", "009135ff", "e1b16f58", "38322e2e", "3e71d0c8", "0c34067b", "1b2bee74");
-
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern GUIDE_FILE = Pattern.compile("(?ms)^\\*\\*([\\w./-]+)\\*\\*\\s+```\\w*\\n(.*?)^```$");
 
@@ -37,8 +35,8 @@ final class ReleasedSources {
     private final Path tree;
     private final List<Path> apiRoots;
 
-    ReleasedSources(String commit, Path directory) throws IOException, InterruptedException {
-        this.commit = commit;
+    ReleasedSources(QuoinRelease release, Path directory) throws IOException, InterruptedException {
+        commit = release.commit();
         tree = directory.resolve(commit);
         new Shell(tree)
                 .run("git -C '" + ROOT + "' archive " + commit
