@@ -205,7 +205,7 @@ public final class FrameworkInstallation implements Installation {
     }
 
     @Override
-    public String problem(Inventory planned) throws DeployException {
+    public Optional<String> problem(Inventory planned) throws DeployException {
         ManagedBundles managed = present();
         Map<String, ManagedBundles.Jars> files = managed.jars();
         Inventory now = inventory(managed);

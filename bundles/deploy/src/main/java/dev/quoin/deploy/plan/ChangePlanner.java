@@ -19,8 +19,8 @@ import java.util.Optional;
 public record ChangePlanner(Content target, Collection<String> managed) {
     /** Tests whether a set of bundles can be wired. */
     public interface Resolver {
-        /** Returns why the bundles do not resolve, or the empty string. */
-        String problem(Inventory inventory) throws DeployException;
+        /** Returns why the bundles do not resolve, or nothing if they do. */
+        Optional<String> problem(Inventory inventory) throws DeployException;
     }
 
     /** Returns the outstanding changes, without regard to the dependencies between bundles. */
@@ -77,7 +77,7 @@ public record ChangePlanner(Content target, Collection<String> managed) {
             }
         }
         throw new DeployException("the bundles cannot be changed one after the other: "
-                + resolver.problem(inventory.after(changes.get(0))));
+                + resolver.problem(inventory.after(changes.get(0))).orElse(""));
     }
 
     /** Returns all changes in their order, and throws unless the result resolves. */
@@ -86,9 +86,9 @@ public record ChangePlanner(Content target, Collection<String> managed) {
         for (Change change : outstanding(inventory)) {
             end = end.after(change);
         }
-        String problem = end.bundles().equals(inventory.bundles()) ? "" : resolver.problem(end);
-        if (!problem.isEmpty()) {
-            throw new DeployException(problem);
+        Optional<String> problem = end.bundles().equals(inventory.bundles()) ? Optional.empty() : resolver.problem(end);
+        if (problem.isPresent()) {
+            throw new DeployException(problem.orElseThrow());
         }
         List<Change> plan = new ArrayList<>();
         Inventory now = inventory;

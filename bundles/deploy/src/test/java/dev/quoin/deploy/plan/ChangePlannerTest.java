@@ -9,6 +9,7 @@ import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sha256;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +31,8 @@ final class ChangePlannerTest {
                             Inventory.Installed app = planned.bundles().get("app");
                             Inventory.Installed lib = planned.bundles().get("lib");
                             return app == null || (lib != null && appResolves.test(app.sha256(), lib.sha256()))
-                                    ? ""
-                                    : "app lacks lib";
+                                    ? Optional.empty()
+                                    : Optional.of("app lacks lib");
                         })
                         .stream()
                         .map(change -> (change.kind() + " " + change.name()).strip())

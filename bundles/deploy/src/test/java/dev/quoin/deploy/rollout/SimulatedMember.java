@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -264,8 +265,8 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public String problem(Inventory planned) {
-        return "";
+    public Optional<String> problem(Inventory planned) {
+        return Optional.empty();
     }
 
     @Override
