@@ -312,7 +312,7 @@ final class MemberSupervisor {
                     this,
                     () -> !is(State.STARTING),
                     found,
-                    present::allowRepair);
+                    present::checkRepairAllowed);
             try {
                 openedIndex = ConsistentIndex.read(opened.state().store());
                 present.opened(opened.state().holdings(openedIndex));

@@ -15,14 +15,14 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes batches to RocksDB's log and syncs it, also on a disk that is running full. A test overrides it to inject faults. */
+/** Writes batches to RocksDB's write-ahead log and syncs that log, also on a nearly full disk. A test overrides this class to inject faults. */
 class LogWrites {
 
     private static final Logger log = LoggerFactory.getLogger(LogWrites.class);
 
     private static final long STALL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** For the manifest, the indexes and partly used blocks. */
+    /** The free space that a write needs beyond its data: for the manifest, the indexes and partly used blocks. */
     private static final long SPARE_BYTES = 1 << 20;
 
     private final Path directory;
@@ -35,13 +35,17 @@ class LogWrites {
         this.disk = disk;
     }
 
-    /** Waits here while flushes or compactions are behind, because on a full disk RocksDB's own wait would never end. */
+    /**
+     * Writes a batch, and retries during a write stall. RocksDB's own wait for the stall is turned off, because it would never end on a
+     * full disk.
+     */
     void write(Database database, WriteBatch batch) throws RocksDBException {
-        // The log takes the batch, and a flush may begin at any time.
+        // Make room for the batch in the log and in a table file, and for a flush of the memtables, which may begin at
+        // any time.
         makeRoom(2 * batch.getDataSize() + database.memtableBytes() + SPARE_BYTES);
         try (WriteOptions options = new WriteOptions().setNoSlowdown(true)) {
             while (!tryWrite(database, options, batch)) {
-                if (cannotCatchUp(database)) {
+                if (compactionLacksSpace(database)) {
                     throw new RocksDBException(
                             new Status(Status.Code.IOError, Status.SubCode.NoSpace, "no room to compact"));
                 }
@@ -62,8 +66,11 @@ class LogWrites {
         }
     }
 
-    /** A failed flush fails the next write by itself. After a failed compaction, RocksDB waits for space. */
-    private boolean cannotCatchUp(Database database) throws RocksDBException {
+    /**
+     * Returns whether a compaction has failed and there is no space to repeat it, so that the write stall would never end. A failed flush
+     * needs no such check, because it makes the next write fail.
+     */
+    private boolean compactionLacksSpace(Database database) throws RocksDBException {
         return database.rocks.getLongProperty("rocksdb.background-errors") > 0
                 && database.rocks.getLongProperty("rocksdb.num-immutable-mem-table") == 0
                 && !makeRoom(Math.min(database.tableBytes(), RocksDbSettings.LEVEL_0_COMPACTION_BYTES)
@@ -71,17 +78,17 @@ class LogWrites {
     }
 
     /**
-     * Releases the member's reserved space until so many bytes are free, and returns whether they are. That precedes the write,
-     * because RocksDB cannot repeat one that has failed.
+     * Releases the member's reserved space until {@code bytes} are free, and returns whether they are. Call it before a write,
+     * because RocksDB cannot repeat a failed write.
      */
     boolean makeRoom(long bytes) {
         long missing = bytes - directory.toFile().getUsableSpace();
-        Disk reserving = disk.get();
-        if (missing <= 0 || reserving == null) {
+        Disk reservingDisk = disk.get();
+        if (missing <= 0 || reservingDisk == null) {
             return missing <= 0;
         }
         try {
-            reserving.withReservedSpace(directory, missing, () -> {
+            reservingDisk.withReservedSpace(directory, missing, () -> {
                 if (directory.toFile().getUsableSpace() < bytes) {
                     throw SystemErrors.diskFull();
                 }

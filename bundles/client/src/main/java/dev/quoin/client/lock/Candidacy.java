@@ -145,7 +145,7 @@ public final class Candidacy extends Reconciler implements Claim {
         }
         withdraw = null;
         callbacks.failures().recovered();
-        hold.ofCandidacy = true;
+        hold.deletedByCandidacy = true;
         Term begun = new Term(hold, callbacks);
         term = begun;
         Calls.onDone(hold.ended, (resigned, lost) -> submit(() -> end(begun, lost)));

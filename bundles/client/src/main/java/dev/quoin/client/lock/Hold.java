@@ -8,23 +8,23 @@ import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The time during which one key is the first of its queue. Thread-safe. */
+/** One client's ownership of a lock or a leadership. It lasts while the client's key is the first in the queue of keys. Thread-safe. */
 public final class Hold {
     public final Store store;
     public final RenewedLease lease;
     public final ByteString key;
     public final long createRevision;
 
-    /** Completes at the release, or exceptionally at the loss. What depends on it must not block. */
+    /** Completes when the hold is released, or exceptionally when it is lost. Dependent actions must not block. */
     public final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** Completes after the first attempt to release. */
+    /** Completes after the first attempt to delete the key, whatever its outcome. */
     final CompletableFuture<Void> released = new CompletableFuture<>();
 
-    /** Whether a {@link Candidacy} deletes the key once its callbacks have returned, so that a release only ends the hold. */
-    volatile boolean ofCandidacy;
+    /** Whether {@link #release} leaves the key in place, because a {@link Candidacy} deletes it once its callbacks have returned. */
+    volatile boolean deletedByCandidacy;
 
-    /** Whether the lease serves only this hold, and ends with it. */
+    /** Whether the lease was granted for this hold alone, and is revoked when the hold ends. */
     volatile boolean ownsLease;
 
     private final Consumer<Contender.Deletion> deletions;
@@ -45,14 +45,17 @@ public final class Hold {
         ended.completeExceptionally(reason.asRuntimeException());
     }
 
-    /** Has the key deleted, however long that takes. The future has the outcome of the first attempt. */
+    /** Ends the hold and deletes the key, with retries until that succeeds. The future has the outcome of the first attempt. */
     public CompletableFuture<Boolean> release() {
-        return ofCandidacy ? CompletableFuture.completedFuture(ended.complete(null)) : deleteKey();
+        return deletedByCandidacy ? CompletableFuture.completedFuture(ended.complete(null)) : deleteKey();
     }
 
-    /** Releases without finding out whether the key was still there. One write then ends both the key and a lease of its own. */
+    /**
+     * Releases the hold without checking whether the key still existed. If the hold owns its lease, one request revokes the lease and so
+     * also deletes the key.
+     */
     public CompletableFuture<Boolean> close() {
-        return ownsLease && !ofCandidacy && isHeld() ? deleteKey(true) : release();
+        return ownsLease && !deletedByCandidacy && isHeld() ? deleteKey(true) : release();
     }
 
     CompletableFuture<Boolean> deleteKey() {

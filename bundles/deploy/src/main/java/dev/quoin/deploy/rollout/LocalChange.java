@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Takes one member to the goal of a deployment, a step at a time. A step may restart this very bundle or end the process, so all
- * that the next step needs is in the {@link StateStore}.
+ * Applies a deployment to this member, one step at a time. Everything that the next step needs is saved in the {@link StateStore},
+ * because a step may restart the bundle {@code deploy} itself or end the process.
  *
  * <p>From the step that changes a bundle on, the requests that its old or new filters would see wait until the samples
  * have passed. Requests for its endpoints and authenticators wait until the new version has started.
@@ -43,7 +43,7 @@ final class LocalChange {
     /** Tells how a step has ended. */
     enum Result {
         CONTINUES,
-        /** Each step that is left would restart the member, and cost the cluster its quorum. */
+        /** No step was made, because each remaining step would restart the member and cost the cluster its quorum. */
         HELD_BACK,
         DONE
     }
@@ -55,16 +55,16 @@ final class LocalChange {
     private final Consumer<Boolean> holdClients;
     private boolean mayRestart;
     /** Whether the plugins have passed their trial, and no bundle has changed since. */
-    private boolean tried;
+    private boolean pluginsPassed;
 
-    /** The bundles that had failed before the change, and are not its concern. */
+    /** The bundles that the checks ignore, because they had already failed before the change. */
     private List<String> excused = List.of();
 
     private boolean onTrial;
     private long requests = -1;
     private volatile boolean abandoned;
 
-    /** @param holdClients gets true before a bundle is taken away that the member will need again, and false when all are in place */
+    /** @param holdClients is called with true before a bundle that the member needs is stopped or removed, and with false once all are back */
     LocalChange(
             Deployment deployment,
             StateStore store,
@@ -92,7 +92,7 @@ final class LocalChange {
         return requests;
     }
 
-    /** Returns what the member must install. After a failure that is what it really ran before, if it knows. */
+    /** Returns the content to install. After a failed rollout, that is the content that this member recorded before its change, if any. */
     Content target() {
         LocalState state = store.get();
         return hasFailed() && state.undo().serial() == deployment.serial()
@@ -113,26 +113,27 @@ final class LocalChange {
         boolean atPrevious = !earlier.open()
                 && state.outcome() == Outcome.ROLLING
                 && state.running().equals(deployment.previous());
-        Undo undo = atPrevious ? new Undo(deployment.serial(), snapshot(managed)) : state.undo();
+        Undo undo = atPrevious ? new Undo(deployment.serial(), recordInstalled(managed)) : state.undo();
         List<String> broken = earlier.open() ? earlier.broken() : installation.broken();
-        boolean returning = deployment.isReturn(state.outcome());
-        boolean judges = !returning
+        boolean rollingBack = deployment.isReturn(state.outcome());
+        boolean decidesRollout = !rollingBack
                 && state.outcome() == Outcome.ROLLING
                 && deployment.members().contains(self.id());
         Content before = undo.serial() == deployment.serial() ? undo.content() : state.running();
-        // A return must not depend on the code that it removes, which may end the process when it is stopped.
+        // A rollback has its own target as the fallback, because the code that it removes may end the process when it
+        // is stopped.
         LocalState.Turn turn = new LocalState.Turn(
                 deployment.serial(),
                 installation.process(),
-                judges ? self.name() : "",
-                returning ? target : before,
+                decidesRollout ? self.name() : "",
+                rollingBack ? target : before,
                 earlier.turn().affected());
         store.save(state.intending(
                 new Intent(true, target, managed, broken, earlier.step(), earlier.attempts(), turn), undo));
         installation.hold(turn.affected());
     }
 
-    /** Makes requests wait for the filters that the next step changes. Those that a later step changes serve until then. */
+    /** Makes requests wait for the filters that the next step changes. Filters that only a later step changes keep serving. */
     private void hold(List<String> bundles, List<String> pids, Map<String, Set<String>> readers)
             throws DeployException, IOException {
         LocalState state = store.get();
@@ -151,7 +152,8 @@ final class LocalChange {
                 .toList();
     }
 
-    private Content snapshot(List<String> managed) throws DeployException {
+    /** Records the installed versions of the managed bundles and the engine, for a rollback. */
+    private Content recordInstalled(List<String> managed) throws DeployException {
         Inventory inventory = installation.inventory();
         List<Artifact> bundles = new ArrayList<>();
         for (String name : managed) {
@@ -178,7 +180,9 @@ final class LocalChange {
         Map<String, Set<String>> readers = installation.readers();
         List<String> due = new ArrayList<>();
         for (String pid : unconfigured) {
-            // An old version never gets its successor's configuration, and a configuration outlasts its bundle.
+            // Postpone a configuration while a bundle that reads it is still to be replaced, so that the old version
+            // never
+            // gets it. Delete a configuration only after all changes of bundles.
             List<String> bundles = readersOf(pid, readers);
             if (Collections.disjoint(bundles, replaced)
                     && (outstanding.isEmpty() || target.configurations().containsKey(pid))
@@ -188,8 +192,8 @@ final class LocalChange {
         }
         if (!due.isEmpty()) {
             hold(List.of(), due, readers);
-            announce(CONFIGURE);
-            tried = false;
+            beginStep(CONFIGURE);
+            pluginsPassed = false;
             installation.configure(target, due);
             return Result.CONTINUES;
         }
@@ -209,7 +213,7 @@ final class LocalChange {
                     .filter(pid -> next.replaces() && readersOf(pid, readers).contains(next.name()))
                     .toList();
             hold(affected(next), pids, readers);
-            make(
+            applyChange(
                     next,
                     new Installation.Swap(
                             pids,
@@ -245,21 +249,21 @@ final class LocalChange {
         excused = intent.broken().stream()
                 .filter(name -> hasFailed() || !target.bundleNames().contains(name))
                 .toList();
-        announce("check the components and filters");
+        beginStep("check the components and filters");
         installation.verify(target, excused);
-        onTrial = judges();
+        onTrial = decidesRollout();
         if (onTrial) {
             tryPlugins(deployment.trial().samples());
             installation.verify(target, excused);
         }
-        // In this order, a crash in between leaves a change that is still open.
+        // Clear the fallback before the state is saved, so that a crash in between leaves the change open.
         installation.setFallback(Content.EMPTY, List.of(), "");
         LocalState state = store.get();
         store.save(state.reaching(deployment.goal(state.outcome()), hasFailed() ? 0 : deployment.serial()));
         return Result.DONE;
     }
 
-    /** Returns whether the change is done, and its trial decides over the rollout. */
+    /** Returns whether the change is done and this member's trial decides whether the rollout succeeds. */
     boolean isOnTrial() {
         return onTrial;
     }
@@ -274,62 +278,64 @@ final class LocalChange {
 
     /** Checks the samples before any client's request reaches a changed filter, and then watches those requests. */
     private void tryPlugins(List<Sample> samples) throws DeployException, IOException {
-        announce(TRIAL);
+        beginStep(TRIAL);
         installation.check(samples);
         List<String> affected = store.get().intent().turn().affected();
-        if (!tried && !affected.isEmpty() && !trialTime().isZero()) {
-            count(installation.watch(
-                    affected, trialTime(), this::release, detail -> progress.accept(TRIAL + ": " + detail)));
+        if (!pluginsPassed && !affected.isEmpty() && !trialTime().isZero()) {
+            addTrialRequests(installation.watch(
+                    affected, trialTime(), this::releaseRequests, detail -> progress.accept(TRIAL + ": " + detail)));
         }
-        tried = true;
+        pluginsPassed = true;
     }
 
-    /** Copying the store can take minutes, so the plugins are tried first, and requests do not wait for the copy. */
+    /** Switches the storage engine. It first tries the plugins and releases the waiting requests, because copying the store can take minutes. */
     private void switchEngine(Change change, Intent intent) throws DeployException, IOException {
-        if (judges()) {
-            // A filter that is still to be uninstalled may refuse the other samples.
+        if (decidesRollout()) {
+            // Check only the samples that must be refused: a filter that is still to be uninstalled may refuse the
+            // others.
             tryPlugins(deployment.trial().samples().stream()
                     .filter(Sample::refused)
                     .toList());
         }
-        announce(change.describe());
+        beginStep(change.describe());
         installation.setFallback(intent.turn().fallback(), intent.managed(), change.name());
-        release();
+        releaseRequests();
         long calls = installation.switchEngine(
                 change.name(), trialTime(), detail -> progress.accept(change.describe() + ": " + detail));
         if (!trialTime().isZero()) {
-            count(calls);
+            addTrialRequests(calls);
         }
     }
 
-    private void release() {
+    private void releaseRequests() {
         installation.hold(List.of());
         if (store.get().joined() && store.get().outcome() != Outcome.COMPLETE) {
             holdClients.accept(false);
         }
     }
 
-    private void count(long more) {
+    private void addTrialRequests(long more) {
         requests = Math.max(0, requests) + more;
     }
 
-    private boolean judges() {
+    private boolean decidesRollout() {
         return !store.get().intent().turn().judge().isEmpty();
     }
 
     private Duration trialTime() {
-        return Duration.ofMillis(judges() ? deployment.trial().millis() : 0);
+        return Duration.ofMillis(decidesRollout() ? deployment.trial().millis() : 0);
     }
 
-    private void make(Change change, Installation.Swap swap, Inventory inventory) throws DeployException, IOException {
-        announce(change.describe());
-        tried = false;
+    private void applyChange(Change change, Installation.Swap swap, Inventory inventory)
+            throws DeployException, IOException {
+        beginStep(change.describe());
+        pluginsPassed = false;
         Intent intent = store.get().intent();
         if (change.kind() == Change.Kind.UNINSTALL
                 && !new ChangePlanner(intent.target(), List.of())
                         .outstanding(inventory)
                         .isEmpty()) {
-            // The bundle goes before its successor is in place.
+            // Make clients wait, because the bundle is uninstalled before its successor is installed.
             holdClients.accept(true);
         }
         try {
@@ -347,11 +353,14 @@ final class LocalChange {
         }
     }
 
-    /** A version whose stop hangs is replaced while it is stopped. That skips the check of the data, so it is not for providers. */
+    /**
+     * Stops a bundle whose rollback has failed, as it does if the bundle's stop hangs, so that the next step replaces it while it is stopped.
+     * This must not be used for a provider, because replacing a stopped bundle skips the check of the data.
+     */
     private void stop(String bundle) throws DeployException, IOException {
         Change stop = Change.of(Change.Kind.STOP, bundle);
         holdClients.accept(true);
-        announce(stop.describe());
+        beginStep(stop.describe());
         try {
             installation.apply(stop, Installation.Swap.NONE, false, detail -> {});
         } catch (DeployException e) {
@@ -365,7 +374,8 @@ final class LocalChange {
         return !inventory.after(Change.of(Change.Kind.STOP, bundle)).equals(inventory);
     }
 
-    private void announce(String step) throws DeployException, IOException {
+    /** Records and reports the step that begins, and throws if it has been begun too often. */
+    private void beginStep(String step) throws DeployException, IOException {
         LocalState next = store.get().at(step);
         if (next.intent().attempts() > ATTEMPTS_MAX) {
             throw new DeployException("the step \"" + step + "\" was begun " + ATTEMPTS_MAX

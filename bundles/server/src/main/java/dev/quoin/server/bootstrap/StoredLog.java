@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the log of a member that restarts, and reads what Raft starts from. */
+/** Opens the WAL of a member that restarts, and reads Raft's initial state from it: the hard state, the snapshot and the entries. */
 final class StoredLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
 
-    /** The entries since the newest snapshot usually fit into this, and are then read from the disk only once. */
+    /** The most bytes of entries that the replay keeps on the heap. Those since the newest snapshot usually fit, and are then read only once. */
     private static final Threshold HEAP_BYTES_MAX =
             Threshold.bytes("replayed-on-heap", (int) (SnapshotRule.INTERVAL_BYTES_MAX * 3 / 2));
 
@@ -70,19 +70,19 @@ final class StoredLog {
 
     /** @param start where the replay into the store begins; empty for the first entry */
     Booted open(Optional<StoredSnapshot> start, StateStore store) throws IOException, BootException {
-        SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
+        SnapshotMetadata snapshot = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         V2Store tree = start.isPresent()
                 ? dependencies.v2stores().recover(start.get().data())
                 : dependencies.v2stores().create();
-        SnapshotMark from = new SnapshotMark(point.index(), point.term(), null);
+        SnapshotMark from = new SnapshotMark(snapshot.index(), snapshot.term(), null);
         LogReaders readers = dependencies.logReaders();
         WriteAheadLog log = readers == null
                 ? dependencies.logs().open(directory.wal(), from)
                 : readers.openStreaming(dependencies.logs(), directory.wal(), from, HEAP_BYTES_MAX.get());
         try {
-            return read(log, start.isPresent(), point, tree, store);
+            return read(log, start.isPresent(), snapshot, tree, store);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
-            // Its locks would keep out the next start in this process.
+            // Close the log, or its file locks would block the next start in this process.
             log.close();
             throw e;
         }
@@ -92,15 +92,15 @@ final class StoredLog {
             throws IOException, BootException {
         LogContent content = log.takeContent();
         Metadata metadata = Metadata.parseFrom(content.metadata());
-        boolean begun = hasSnapshot || !content.hardState().isEmpty();
-        List<BootstrapPeer> initialPeers = begun ? List.of() : unfinished(metadata);
+        boolean hasRaftState = hasSnapshot || !content.hardState().isEmpty();
+        List<BootstrapPeer> initialPeers = hasRaftState ? List.of() : peersOfInterruptedBootstrap(metadata);
         List<Entry> entries = initialPeers.isEmpty() ? content.entries() : List.of();
-        SnapshotMetadata point = from;
+        SnapshotMetadata snapshot = from;
         long applied = ConsistentIndex.read(store);
         if (!initialPeers.isEmpty() && applied > initialPeers.size()) {
             throw repair.behindBackend(applied, "the WAL is empty");
         }
-        LogPosition end = end(point, entries);
+        LogPosition end = end(snapshot, entries);
         HardState hardState = AppliedCommit.raised(content.hardState(), end.index(), applied, rebuiltTo(applied));
         Optional<MembershipFiles.AcceptedForce> accepted = options.isListed() ? files.forced() : Optional.empty();
         long appliedBeforeForce = Math.min(
@@ -110,24 +110,26 @@ final class StoredLog {
             hardState = new HardState(hardState.term(), hardState.vote(), appliedBeforeForce);
         }
         if (hardState.commit() > content.hardState().commit()) {
-            // Raft will not emit this hard state again, and a snapshot's mark is valid only once a saved hard state
-            // commits it.
+            // Save the raised commit index now, because Raft will not emit this hard state again. A snapshot's mark is
+            // valid only once a saved hard state commits it.
             log.save(hardState, List.of());
         }
         boolean force =
                 options.isListed() ? accepted.isPresent() : options.cluster().forceNewCluster();
-        if (begun
-                && (force ? applied > hardState.commit() : applied > end.index() && alone(metadata, point, entries))) {
-            point = repair.advanceToBackend(log, point, content, tree, store);
-            hardState = LogRepair.committing(point, hardState);
+        if (hasRaftState
+                && (force
+                        ? applied > hardState.commit()
+                        : applied > end.index() && isOnlyVoter(metadata, snapshot, entries))) {
+            snapshot = repair.advanceToBackend(log, snapshot, content, tree, store);
+            hardState = LogRepair.committing(snapshot, hardState);
             entries = List.of();
-            end = end(point, entries);
+            end = end(snapshot, entries);
         }
         if (force) {
-            ForcedCluster forced = force(metadata.getNodeID(), point, hardState, entries, log);
+            ForcedCluster forced = force(metadata.getNodeID(), snapshot, hardState, entries, log);
             entries = forced.entries();
             hardState = forced.hardState();
-        } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
+        } else if (ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
                         .size()
                 > 1) {
             ClusterLookup.transports(dependencies, "the cluster has several members");
@@ -140,9 +142,10 @@ final class StoredLog {
                 .log("restarting local member");
         long commit = hardState.commit();
         MemberState state = stateFile.update(before -> before.withEarlierReleaseUpTo(commit));
-        if (begun && applied > end.index()) {
-            // Applied entries were committed, and the leader may have recorded this member's acknowledgement. This is
-            // not stored, because each start derives it again.
+        if (hasRaftState && applied > end.index()) {
+            // Count the applied entries that the log lacks as lost: they were committed, and the leader may have
+            // recorded
+            // this member's acknowledgement. The position is not stored, because each start derives it again.
             state = state.withLostEntries(new LogPosition(Math.max(end.term(), ConsistentIndex.term(store)), applied));
         }
         return new Booted(
@@ -150,7 +153,7 @@ final class StoredLog {
                 metadata.getClusterID(),
                 initialPeers,
                 hardState,
-                point,
+                snapshot,
                 entries,
                 log,
                 store,
@@ -158,20 +161,20 @@ final class StoredLog {
                 state.lostEntries(),
                 state.earlierReleaseUntil(),
                 stateFile,
-                joining(metadata),
+                clusterBeingJoined(metadata),
                 null);
     }
 
     private ForcedCluster force(
-            long self, SnapshotMetadata point, HardState hardState, List<Entry> entries, WriteAheadLog log)
+            long self, SnapshotMetadata snapshot, HardState hardState, List<Entry> entries, WriteAheadLog log)
             throws IOException {
         Removal removal = options.isListed() ? Removal.REPLACED : Removal.REQUESTED;
         if (options.isListed()) {
-            recordFork(self, point, hardState, entries);
+            recordFork(self, snapshot, hardState, entries);
         }
         ForcedCluster forced =
-                ForcedCluster.of(self, point.confState(), hardState, entries, removal, dependencies.rafts(), log);
-        // No leader is left that could send the lost entries.
+                ForcedCluster.of(self, snapshot.confState(), hardState, entries, removal, dependencies.rafts(), log);
+        // Stop waiting for lost entries, because no leader is left that could send them.
         stateFile.update(MemberState::withoutLostEntries);
         files.setJoining(List.of());
         files.clearOtherHistory();
@@ -179,16 +182,19 @@ final class StoredLog {
         return forced;
     }
 
-    /** Precedes the removals in the log. A start that repeats the force after a crash finds the record. */
-    private void recordFork(long self, SnapshotMetadata point, HardState hardState, List<Entry> entries)
+    /**
+     * Records which members a forced new cluster leaves behind. Call it before their removals are appended to the log, so that a start
+     * that repeats the force after a crash finds the record.
+     */
+    private void recordFork(long self, SnapshotMetadata snapshot, HardState hardState, List<Entry> entries)
             throws IOException {
         List<Entry> committed = ForcedCluster.upTo(hardState.commit(), entries);
-        Set<Long> others = ForcedCluster.members(point.confState(), committed, dependencies.rafts());
+        Set<Long> others = ForcedCluster.members(snapshot.confState(), committed, dependencies.rafts());
         others.remove(self);
         List<Fork> forks = new ArrayList<>(files.forks());
         forks.forEach(earlier -> earlier.leftBehind().forEach(others::remove));
         if (!others.isEmpty()) {
-            LogPosition end = end(point, entries);
+            LogPosition end = end(snapshot, entries);
             WriteCounters writes = files.forced().orElseThrow().writes();
             forks.add(new Fork(
                     dependencies.random().nextLong(), self, end.term(), end.index(), writes, 0, List.copyOf(others)));
@@ -196,39 +202,45 @@ final class StoredLog {
         }
     }
 
-    /** The log of a member that is still joining may not name the others yet. They cannot find it if its address has changed. */
-    private @Nullable RemoteCluster joining(Metadata metadata) throws IOException {
+    /**
+     * Returns the members that were recorded when this member began to join, or null if it is not joining. Its log may not name them yet,
+     * and they cannot reach this member if its address has changed.
+     */
+    private @Nullable RemoteCluster clusterBeingJoined(Metadata metadata) throws IOException {
         List<ClusterMember> members = files.joining();
         return members.isEmpty() ? null : new RemoteCluster(metadata.getClusterID(), members, Optional.empty());
     }
 
-    private static LogPosition end(SnapshotMetadata point, List<Entry> entries) {
+    private static LogPosition end(SnapshotMetadata snapshot, List<Entry> entries) {
         if (entries.isEmpty()) {
-            return new LogPosition(point.term(), point.index());
+            return new LogPosition(snapshot.term(), snapshot.index());
         }
         Entry last = entries.get(entries.size() - 1);
         return new LogPosition(last.term(), last.index());
     }
 
-    /** After damage to the state file, assumes that the whole backend may have been fetched from another member. */
+    /**
+     * Returns the index up to which the store was fetched from another member. If damage to the state file has lost that index, it
+     * assumes the applied index and stores that.
+     */
     private long rebuiltTo(long applied) throws IOException {
         return stateFile
                 .update(state -> state.rebuiltTo() == Long.MAX_VALUE ? state.withRebuiltTo(applied) : state)
                 .rebuiltTo();
     }
 
-    /** Whether this member is the only voter at the end of its log. */
-    private boolean alone(Metadata metadata, SnapshotMetadata point, List<Entry> entries) {
-        return RepairedMembership.logged(point.confState(), entries, Long.MAX_VALUE, dependencies.rafts())
+    /** Returns whether this member is the only voter at the end of its log. */
+    private boolean isOnlyVoter(Metadata metadata, SnapshotMetadata snapshot, List<Entry> entries) {
+        return RepairedMembership.logged(snapshot.confState(), entries, Long.MAX_VALUE, dependencies.rafts())
                 .voters()
                 .equals(List.of(metadata.getNodeID()));
     }
 
     /**
-     * The initial members, if this member was killed before it saved their entries, and so before it sent any message. Empty
-     * for a joining member, whose log starts empty.
+     * Returns the initial members with which an interrupted bootstrap is repeated. The member was killed before it saved their entries,
+     * and so before it sent any message. The list is empty for a joining member, whose log starts empty.
      */
-    private List<BootstrapPeer> unfinished(Metadata metadata) throws IOException, BootException {
+    private List<BootstrapPeer> peersOfInterruptedBootstrap(Metadata metadata) throws IOException, BootException {
         if (options.isListed()) {
             return new InitialCluster(
                             metadata.getNodeID(), metadata.getClusterID(), files.founders(metadata.getClusterID()))

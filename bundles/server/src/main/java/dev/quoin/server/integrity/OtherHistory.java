@@ -14,9 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a member out of service when {@link LogConflicts} has found that its cluster goes on with another history. Its data is not corrupt,
- * and may be the only copy of acknowledged writes. The finding is recorded beside the log, and holds for each later start: both histories
- * may have entries of the same indexes and terms, so a later leader need not show the contradiction again. Only a person ends it.
+ * Stops a member from serving clients when {@link LogConflicts} finds that its log has diverged from the cluster's. The member keeps its
+ * data, which is not corrupt and may be the only copy of acknowledged writes.
+ *
+ * <p>The divergence is recorded in a file, and applies to every later start until an operator resolves it. A later leader might not reveal
+ * the divergence again, because both logs can have entries with the same indexes and terms.
  */
 final class OtherHistory implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);
@@ -26,33 +28,33 @@ final class OtherHistory implements Runnable {
     private final Supplier<MvccStore> keyValues;
     private final Workers workers;
     private final MembershipFiles files;
-    private final Consumer<String> standApart;
+    private final Consumer<String> stopServing;
 
-    /** Touched only by the timer's thread. */
-    private boolean told;
+    /** Whether a worker has accepted the task that reports the conflict. Only the timer's thread uses it. */
+    private boolean reported;
 
-    OtherHistory(Integrity.State state, Integrity.Paths paths, MembershipFiles files, Consumer<String> standApart) {
+    OtherHistory(Integrity.State state, Integrity.Paths paths, MembershipFiles files, Consumer<String> stopServing) {
         this.conflicts = paths.loop().conflicts();
         this.membership = state.membership();
         this.keyValues = state.keyValues();
         this.workers = paths.workers();
         this.files = files;
-        this.standApart = standApart;
+        this.stopServing = stopServing;
     }
 
     /** Keeps the member out of service if an earlier run has found another history. */
     void resume() throws IOException {
-        files.otherHistory().ifPresent(this::standApart);
+        files.otherHistory().ifPresent(this::stopServing);
     }
 
     @Override
     public void run() {
-        if (!told) {
-            conflicts.outvotedBy().ifPresent(conflict -> told = workers.maintain(() -> tell(conflict)));
+        if (!reported) {
+            conflicts.outvotedBy().ifPresent(conflict -> reported = workers.maintain(() -> report(conflict)));
         }
     }
 
-    private void tell(LogConflicts.Conflict conflict) {
+    private void report(LogConflicts.Conflict conflict) {
         ClusterMember leader = membership.member(conflict.leader());
         String name = leader == null ? "member " + MemberIds.hex(conflict.leader()) : leader.describe();
         String evidence = "the leader, " + name + ", had another entry at index " + conflict.index()
@@ -62,11 +64,11 @@ final class OtherHistory implements Runnable {
         } catch (IOException e) {
             LOG.atError().setCause(e).log("failed to record that this member has another history");
         }
-        standApart(evidence);
+        stopServing(evidence);
     }
 
-    private void standApart(String evidence) {
-        standApart.accept("this member has another history than its cluster: " + evidence.replaceAll("\\p{Cc}", " ")
+    private void stopServing(String evidence) {
+        stopServing.accept("this member has another history than its cluster: " + evidence.replaceAll("\\p{Cc}", " ")
                 + ". That happens when a member has got an older disk back. This member may have acknowledged writes"
                 + " that the others lack, so its data is kept, and no client is served."
                 + " Choose the history to keep: see docs/recovery.md#a-member-with-another-history");

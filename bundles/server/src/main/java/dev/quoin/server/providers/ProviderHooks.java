@@ -19,11 +19,16 @@ import org.osgi.framework.hooks.service.ListenerHook.ListenerInfo;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /**
- * Hides providers so that the best one that a bundle finds is the one that it should use. A wrapper finds only those after its
- * own: Declarative Services would otherwise bind it to itself, or two wrappers to each other. Of providers with equal
- * rankings only the first is found, because the framework would choose by the order of their starts.
+ * Service hooks that hide providers of the core services, so that each bundle binds to the provider that it should use. There are two rules:
  *
- * @param changed is told of each change of a provider, before any bundle is
+ * <ul>
+ *   <li>A wrapper sees only the providers that rank below it. Otherwise Declarative Services would bind a wrapper to itself, or two
+ *       wrappers to each other.
+ *   <li>Among providers with the same service ranking, only the first by {@link Rank} is visible. Otherwise the framework would choose by
+ *       the order in which they started.
+ * </ul>
+ *
+ * @param changed runs on each service event of a provider, before any bundle receives the event
  */
 record ProviderHooks(
         Registrations registrations, ServiceComponentRuntime runtime, ActivatorWrappers wrappers, Runnable changed)
@@ -68,26 +73,29 @@ record ProviderHooks(
         if (found.isEmpty() || found.get().own()) {
             return false;
         }
-        Bundle user;
+        Bundle consumer;
         try {
-            user = context.getBundle();
+            consumer = context.getBundle();
         } catch (IllegalStateException stopped) {
             return false;
         }
         Rank rank = found.get();
-        Rank ceiling = rankOf(user, service, all);
-        if (ceiling == null && !Registrations.isQuoins(user)) {
+        Rank wrapperRank = rankAsWrapper(consumer, service, all);
+        if (wrapperRank == null && !Registrations.isQuoins(consumer)) {
             return false;
         }
-        return (ceiling != null && rank.compareTo(ceiling) <= 0)
+        return (wrapperRank != null && rank.compareTo(wrapperRank) <= 0)
                 || all.stream()
                         .map(Registration::rank)
-                        .filter(other -> ceiling == null || other.compareTo(ceiling) > 0)
+                        .filter(other -> wrapperRank == null || other.compareTo(wrapperRank) > 0)
                         .anyMatch(other -> other.ranking() == rank.ranking() && other.compareTo(rank) < 0);
     }
 
-    /** Returns the rank of a bundle that may wrap a service, else null. A component looks for services before it registers its own. */
-    private @Nullable Rank rankOf(Bundle bundle, CoreService service, List<Registration> all) {
+    /**
+     * Returns the rank of a bundle as a wrapper of the service, or null if it is no wrapper. If the bundle has not registered the service
+     * yet, the rank comes from its declarations, because a component looks up its references before it registers its own service.
+     */
+    private @Nullable Rank rankAsWrapper(Bundle bundle, CoreService service, List<Registration> all) {
         int ranking = all.stream()
                 .filter(one -> one.bundle().equals(bundle))
                 .map(one -> one.rank().ranking())

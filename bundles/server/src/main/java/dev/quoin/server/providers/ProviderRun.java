@@ -22,10 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The providers of one run of a member. Before the run it checks those that have changed, and afterwards it records what they leave.
+ * Guards a member's data against a change of providers, from one start of the member to its stop. At the start, it checks that the
+ * changed providers can read the data. At the stop, it records the log's end and the store's revisions for the next start's check.
  *
- * <p>A run that begins during a change of its providers is <em>on trial</em> until {@link #confirm}. Its new providers are not
- * required, its end is not recorded, and the earlier providers may return with no check but that there is a log.
+ * <p>A run that starts while an operation is changing its providers is <em>on trial</em> until {@link #confirm}. During the trial, the new
+ * providers are not recorded as required, and a stop records nothing. After a rollback to the earlier providers, the only check is that
+ * the log exists.
  */
 public final class ProviderRun {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderRun.class);
@@ -38,10 +40,13 @@ public final class ProviderRun {
     private final Set<CoreService> changed = EnumSet.noneOf(CoreService.class);
 
     /** The bundles whose change puts this run on trial. */
-    private final Set<String> tried;
+    private final Set<String> bundlesOnTrial;
 
     private final boolean hasRecord;
-    private final boolean returns;
+
+    /** Whether the previous run was on trial, and this run has the providers from before that trial. */
+    private final boolean rolledBack;
+
     private ProviderRecord record;
     private boolean opened;
 
@@ -54,19 +59,19 @@ public final class ProviderRun {
         hasRecord = stored.isPresent();
         record = stored.orElse(ProviderRecord.NONE);
         providers = framework.thirdParties();
-        returns = record.onTrial() != null && providers.equals(record.providers());
-        tried = new TreeSet<>();
+        rolledBack = record.onTrial() != null && providers.equals(record.providers());
+        bundlesOnTrial = new TreeSet<>();
         Set<String> changing = framework.changing();
         for (CoreService service : CoreService.values()) {
             List<ThirdParty> now = of(service, providers);
             List<ThirdParty> last = of(service, record.last());
-            List<String> named = Stream.concat(
+            List<String> changingBundles = Stream.concat(
                             Stream.of(service.ownBundle()),
                             Stream.concat(now.stream(), last.stream()).map(ThirdParty::bundle))
                     .filter(changing::contains)
                     .toList();
-            tried.addAll(named);
-            if (!now.equals(last) || !named.isEmpty()) {
+            bundlesOnTrial.addAll(changingBundles);
+            if (!now.equals(last) || !changingBundles.isEmpty()) {
                 changed.add(service);
             }
         }
@@ -81,40 +86,52 @@ public final class ProviderRun {
         return logs;
     }
 
-    /** Throws if the member must not take a store that it cannot read for a damaged one. */
-    public void allowRepair(String damage) throws BootException {
-        if (!returns && changed.stream().anyMatch(Set.of(CoreService.MVCC, CoreService.AUTH)::contains)) {
+    /**
+     * Throws if the member must not repair an unreadable store. After a change of the MVCC or auth provider, the fault may be the new
+     * provider's and not the store's.
+     */
+    public void checkRepairAllowed(String damage) throws BootException {
+        if (!rolledBack && changed.stream().anyMatch(Set.of(CoreService.MVCC, CoreService.AUTH)::contains)) {
             throw refusal(damage);
         }
     }
 
-    /** Returns whether files may stay open for the next run, which only Quoin's own providers can take over. */
+    /** Returns whether files may stay open for the next run. Only Quoin's own providers can take over open files. */
     public boolean mayLeaveOpen() {
         return providers.isEmpty() && framework.thirdParties().isEmpty();
     }
 
-    /** Throws unless the providers that have changed can read the files. It comes before any other use of the directory. */
-    public void checkFiles(MemberDependencies with) throws IOException, BootException {
+    /** Throws unless the changed providers can read the files. Call it before any other use of the data directory. */
+    public void checkFiles(MemberDependencies dependencies) throws IOException, BootException {
         DataCheck check = new DataCheck(
-                directory, with.logs(), with.logReaders(), with.snapshots(), with.images(), with.v2stores());
+                directory,
+                dependencies.logs(),
+                dependencies.logReaders(),
+                dependencies.snapshots(),
+                dependencies.images(),
+                dependencies.v2stores());
         if (changed.isEmpty() || !(hasRecord || check.hasSegments())) {
             return;
         }
-        with.logs().checkUnused(directory.wal());
-        String problem = check.problem(returns ? Set.of() : changed, record.left(), returns ? 0 : applied(with));
+        dependencies.logs().checkUnused(directory.wal());
+        String problem = check.problem(
+                rolledBack ? Set.of() : changed, record.left(), rolledBack ? 0 : appliedIndexToReach(dependencies));
         if (!problem.isEmpty()) {
             throw refusal(problem);
         }
         if (changed.contains(CoreService.MVCC)
                 && !of(CoreService.MVCC, providers).equals(of(CoreService.MVCC, record.last()))) {
-            with.disk().delete(directory.keptIndex());
+            dependencies.disk().delete(directory.keptIndex());
         }
     }
 
-    /** After a crash the record is old, and the store is the better witness of the log's end. */
-    private long applied(MemberDependencies with) throws IOException {
-        ActiveBackend backend = with.backend();
-        // A new disk must prove itself on the log before the backend's files are read through it.
+    /**
+     * Returns the store's applied index, which a changed WAL provider's log must reach, or 0 if that check does not apply. The record alone
+     * is not enough, because it is outdated after a crash.
+     */
+    private long appliedIndexToReach(MemberDependencies dependencies) throws IOException {
+        ActiveBackend backend = dependencies.backend();
+        // Do not open the store through a changed disk provider, which has not been checked on the log yet.
         if (!changed.contains(CoreService.WAL)
                 || changed.contains(CoreService.DISK)
                 || providers.equals(record.last())
@@ -144,10 +161,13 @@ public final class ProviderRun {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Throws if the opened state is behind what the last providers left. Otherwise records this run, before it writes anything. */
+    /**
+     * Records this run's providers, or throws if the opened store's revisions are lower than the recorded ones. Call it before the member
+     * writes anything.
+     */
     public synchronized void opened(Holdings.State found) throws IOException, BootException {
         Holdings.State left = record.left().state();
-        if (!returns && ((left.durable() && found.durable()) || found.index() >= left.index())) {
+        if (!rolledBack && ((left.durable() && found.durable()) || found.index() >= left.index())) {
             if (changed.contains(CoreService.MVCC) && found.revision() < left.revision()) {
                 throw refusal("the keys are at revision " + found.revision() + ", and had reached " + left.revision());
             } else if (changed.contains(CoreService.AUTH) && found.authRevision() < left.authRevision()) {
@@ -156,7 +176,7 @@ public final class ProviderRun {
             }
         }
         Holdings holdings = new Holdings(logs.end(), found);
-        boolean onTrial = !tried.isEmpty() && !returns;
+        boolean onTrial = !bundlesOnTrial.isEmpty() && !rolledBack;
         ProviderRecord next = onTrial
                 ? new ProviderRecord(ProviderRecord.VERSION, record.providers(), providers, holdings)
                 : new ProviderRecord(ProviderRecord.VERSION, providers, null, holdings);
@@ -167,23 +187,23 @@ public final class ProviderRun {
         }
         opened = true;
         if (!onTrial) {
-            require();
+            recordRequiredBundles();
         }
         // The change may have ended while the member was opening its data.
         confirm();
     }
 
-    /** Ends the trial if its change has ended. */
+    /** Ends the trial if the operation that changed the providers has ended. */
     synchronized void confirm() {
-        if (opened && record.onTrial() != null && framework.changing().stream().noneMatch(tried::contains)) {
+        if (opened && record.onTrial() != null && framework.changing().stream().noneMatch(bundlesOnTrial::contains)) {
             if (providers.stream().allMatch(provider -> framework.isInstalled(provider.bundle()))) {
                 tryToStore(new ProviderRecord(ProviderRecord.VERSION, providers, null, record.left()));
-                require();
+                recordRequiredBundles();
             }
         }
     }
 
-    /** Records what a run leaves that has ended without a fatal error. */
+    /** Records the log's end and the store's state after a stop without a fatal error. */
     public synchronized void closed(Holdings.State state) {
         // The directory may have been set aside.
         if (record.onTrial() == null && Files.exists(files.record())) {
@@ -191,7 +211,7 @@ public final class ProviderRun {
         }
     }
 
-    private void require() {
+    private void recordRequiredBundles() {
         try {
             files.setRequired(providers.stream()
                     .map(ThirdParty::bundle)
@@ -209,7 +229,10 @@ public final class ProviderRun {
         }
     }
 
-    /** The record on disk names the same providers, and what it says that they left is still a lower bound. */
+    /**
+     * Writes the record, and only logs a failure. That is safe because the record on disk names the same providers, and its positions are
+     * still lower bounds.
+     */
     private void tryToStore(ProviderRecord next) {
         try {
             store(next);

@@ -159,7 +159,7 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
         ProviderRun run = guard.begin(directory, logs);
         assertThatThrownBy(() -> run.opened(new Holdings.State(2, true, 6, 3))).hasMessageContaining("revision 6");
         assertThatThrownBy(() -> run.opened(new Holdings.State(2, true, 7, 1))).hasMessageContaining("revision 1");
-        assertThatThrownBy(() -> run.allowRepair("a bad record")).hasMessageContaining("a bad record");
+        assertThatThrownBy(() -> run.checkRepairAllowed("a bad record")).hasMessageContaining("a bad record");
         run.opened(new Holdings.State(0, false, 1, 1));
     }
 

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The directory of the member that is rebuilt, which may run meanwhile. */
+/** The data directory of the member that is being rebuilt. The member may be running. */
 final class MemberDirectory {
 
     private static final String REFUSED = DataLayout.FETCHED_DATABASE + DataLayout.REFUSED_SUFFIX;
@@ -37,7 +37,7 @@ final class MemberDirectory {
         return wal;
     }
 
-    /** Whose directory it is; empty where the log is lost. */
+    /** Returns the member ID and the cluster ID from the WAL, or nothing if the WAL is lost. */
     Optional<Metadata> identity() throws IOException {
         return offline.identity();
     }
@@ -50,46 +50,46 @@ final class MemberDirectory {
         return !offline.fence().isEmpty();
     }
 
-    /** Whether the member has found that its log contradicts its cluster's. */
+    /** Returns whether the member has recorded that its log has diverged from the cluster's. */
     boolean hasOtherHistory() {
         return disk.exists(snap.resolve(DataLayout.OTHER_HISTORY));
     }
 
-    /** The index that a database must have reached. */
-    long newestSnapshot() throws IOException {
+    /** Returns the index of the newest snapshot, or 0. A downloaded database must have reached this index. */
+    long newestSnapshotIndex() throws IOException {
         return offline.snapshots()
                 .newestStored(snap, offline.logs().marks(wal))
                 .map(StoredSnapshot::index)
                 .orElse(0L);
     }
 
-    /** Where a database is put together. */
-    Path part() throws IOException {
+    /** Deletes the leftovers of an earlier attempt, and returns the temporary file for the download. */
+    Path prepareDownloadFile() throws IOException {
         disk.createDirectories(snap);
         disk.delete(snap.resolve(PART));
         disk.delete(snap.resolve(REFUSED));
         return snap.resolve(PART);
     }
 
-    /** Hands a whole database over to the member, durably. */
-    void commit() throws IOException {
+    /** Renames the complete download to the name at which the member looks for it, and syncs the directory. */
+    void handOver() throws IOException {
         offline.restoreOwners();
         disk.rename(snap.resolve(PART), offline.fetchedDatabase());
         disk.syncDirectory(snap);
     }
 
-    /** Whether the member has not taken the database yet. */
-    boolean waits() {
+    /** Returns whether the member has yet to install or refuse the downloaded database. */
+    boolean isDownloadPending() {
         return disk.exists(offline.fetchedDatabase());
     }
 
-    /** Whether the member could not use the database. */
-    boolean refused() {
+    /** Returns whether the member has refused the downloaded database. */
+    boolean isDownloadRefused() {
         return disk.exists(snap.resolve(REFUSED));
     }
 
-    /** Deletes a staged database that was not installed. */
-    void discard() throws IOException {
+    /** Deletes a download that was not handed over. */
+    void discardDownload() throws IOException {
         disk.delete(snap.resolve(PART));
     }
 
@@ -100,7 +100,8 @@ final class MemberDirectory {
         if (disk.exists(member)) {
             disk.rename(member, aside);
         }
-        // A separate WAL directory may be a mount point, which cannot be renamed.
+        // Move the WAL's files one by one, because a separate WAL directory may be a mount point, which cannot be
+        // renamed.
         for (String name : disk.list(wal)) {
             if (name.endsWith(".wal") || name.endsWith(".wal.broken")) {
                 disk.createDirectories(wal.resolve("wal." + suffix));

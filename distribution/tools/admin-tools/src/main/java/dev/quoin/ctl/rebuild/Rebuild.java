@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * {@code etcdutl rebuild}: fetches another member's database, checks it, and lays it beside the member's own, which the
- * member then replaces: at its next opening, and one that runs opens itself again at once.
+ * {@code etcdutl rebuild}: downloads another member's database, checks it, and places it in this member's data directory. A stopped member
+ * installs the database at its next start, and a running member reopens its data at once to install it.
  *
- * <p>Why the id can stay: the log is untouched, and with it term, vote and acknowledged entries. The database must have
- * reached the newest {@code .snap}, where the log begins, so that no entry is missing between the two.
+ * <p>The member keeps its ID, because its WAL stays unchanged, with the term, the vote and the acknowledged entries. The database's index
+ * must be at least that of the newest {@code .snap} file, where the WAL begins, so that no entry is missing between database and WAL.
  */
 final class Rebuild {
 
@@ -37,7 +37,7 @@ final class Rebuild {
         this.replacement = new Replacement(options, directory, member.logs(), progress);
     }
 
-    /** Returns a summary for the user. */
+    /** Rebuilds the member, or replaces it if it cannot keep its ID, and returns a summary for the user. */
     String run() throws IOException, CommandException {
         Optional<Metadata> identity = directory.identity();
         try (RunningCluster cluster = new RunningCluster(options, progress)) {
@@ -64,16 +64,16 @@ final class Rebuild {
                     + Long.toHexString(self.get().getID())
                     + (directory.fenced() ? ") is fenced" : ") is not fenced")
                     + (directory.running() ? " and is running" : " and is not running"));
-            return keepingItsId(cluster, self.get());
+            return rebuildWithSameId(cluster, self.get());
         }
     }
 
-    private String keepingItsId(RunningCluster cluster, Member self) throws IOException, CommandException {
+    private String rebuildWithSameId(RunningCluster cluster, Member self) throws IOException, CommandException {
         for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-            Source source = source(cluster, self);
-            long needed;
+            Source source = chooseSource(cluster, self);
+            long requiredIndex;
             try {
-                needed = directory.newestSnapshot();
+                requiredIndex = directory.newestSnapshotIndex();
             } catch (WalException e) {
                 throw new CommandException("cannot read the WAL: " + e.getMessage()
                         + "; start the member so that it can repair it, or move the *.wal files out of "
@@ -81,16 +81,16 @@ final class Rebuild {
             }
             progress.accept("downloading the database of " + source.member().getName() + " from "
                     + source.access().url());
-            long reached = download.fetch(source.access(), directory.part());
-            if (reached < needed) {
-                progress.accept(
-                        source.member().getName() + " is behind this member, whose WAL starts at index " + needed);
-                directory.discard();
+            long downloadedIndex = download.fetch(source.access(), directory.prepareDownloadFile());
+            if (downloadedIndex < requiredIndex) {
+                progress.accept(source.member().getName() + " is behind this member, whose WAL starts at index "
+                        + requiredIndex);
+                directory.discardDownload();
                 continue;
             }
-            directory.commit();
+            directory.handOver();
             progress.accept("the member keeps its present data in "
-                    + directory.data().resolve(DataLayout.BEFORE_REBUILD + reached)
+                    + directory.data().resolve(DataLayout.BEFORE_REBUILD + downloadedIndex)
                     + "; delete that when you no longer need it");
             if (!directory.running()) {
                 return "The database is in place. Start member " + self.getName() + " to install it and lift the"
@@ -105,7 +105,7 @@ final class Rebuild {
                 + " choose an up-to-date member with --from");
     }
 
-    private Source source(RunningCluster cluster, Member self) throws IOException, CommandException {
+    private Source chooseSource(RunningCluster cluster, Member self) throws IOException, CommandException {
         List<Source> sources = cluster.sources(self.getID());
         if (options.from() == null) {
             int voters = (int) cluster.members().stream()

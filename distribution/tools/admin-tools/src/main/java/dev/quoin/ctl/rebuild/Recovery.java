@@ -28,10 +28,10 @@ final class Recovery {
 
     /** Whether the member took the database over; false where it could not use it. */
     boolean awaitTaken() throws CommandException {
-        while (directory.waits()) {
+        while (directory.isDownloadPending()) {
             pause("waiting for the member to install the database", "; it will do so at its next start");
         }
-        return !directory.refused();
+        return !directory.isDownloadRefused();
     }
 
     /** Waits until the member answers and has the same history as another one. */

@@ -7,43 +7,43 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Deletes the small segments that a merged one has replaced. While that fails, nothing more is merged. Any thread. */
+/** Deletes the small segments that a merged segment has replaced. No more segments are merged while a deletion fails. Thread-safe. */
 final class MergedParts {
     private final Spool spool;
-    private final boolean deletes;
+    private final boolean deletionEnabled;
     private final Failures.Retry retry;
-    private final Queue<ArchiveFile> left = new ConcurrentLinkedQueue<>();
+    private final Queue<ArchiveFile> pending = new ConcurrentLinkedQueue<>();
 
-    MergedParts(Spool spool, boolean deletes, Failures failures) {
+    MergedParts(Spool spool, boolean deletionEnabled, Failures failures) {
         this.spool = spool;
-        this.deletes = deletes;
+        this.deletionEnabled = deletionEnabled;
         retry = failures.retry("cannot delete merged segments: ", Pruner.RETRY_FIRST, Pruner.RETRY_LONGEST);
     }
 
     boolean canDelete() {
-        return deletes && !retry.failing();
+        return deletionEnabled && !retry.failing();
     }
 
-    /** Deletes the parts once all that is in the spool now has been stored. */
+    /** Queues the deletion of the parts behind the spool's pending uploads, so that the merged segment is stored first. */
     void delete(List<ArchiveFile> parts) {
-        spool.add(store -> left.addAll(parts));
-        spool.attempt(this::deleteLeft, retry);
+        spool.add(store -> pending.addAll(parts));
+        spool.attempt(this::deletePending, retry);
     }
 
     void retryIfDue() {
         if (retry.failing() && retry.due()) {
-            spool.attempt(this::deleteLeft, retry);
+            spool.attempt(this::deletePending, retry);
         }
     }
 
-    /** A part that cannot be deleted while others can is left to expire. */
-    private void deleteLeft(ArchiveStore store) throws IOException {
-        int before = left.size();
+    /** Deletes the pending parts. If some were deleted and only a few failed, it gives those few up, and retention deletes them later. */
+    private void deletePending(ArchiveStore store) throws IOException {
+        int before = pending.size();
         try {
-            Retention.deleteEach(store, List.copyOf(left), left::remove);
+            Retention.deleteEach(store, List.copyOf(pending), pending::remove);
         } finally {
-            if (left.size() < before && left.size() < Retention.FAILURES_IN_A_ROW_MAX) {
-                left.clear();
+            if (pending.size() < before && pending.size() < Retention.FAILURES_IN_A_ROW_MAX) {
+                pending.clear();
             }
         }
     }
