@@ -1,11 +1,38 @@
 package dev.quoin.benchmark;
 
+import static java.util.stream.Collectors.joining;
+
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** Runs the groups of rows that the command line names. */
 public final class Main {
+
+    /** The groups whose servers always share both processors with the driver. */
+    private static final Set<String> ON_BOTH_CPUS = Set.of(
+            "--production",
+            "--light",
+            "--starts",
+            "--distributions",
+            "--store",
+            "--objects",
+            "--ordinary",
+            "--recipes",
+            "--catch-up");
+
+    private static final List<String> README_ROWS = List.of(
+            ProductionRows.ALL_PUTS,
+            ProductionRows.LAST_LATENCY,
+            ProductionRows.LONE_PUT,
+            StartRows.READY,
+            OrdinaryRows.LIGHT_CPU,
+            OrdinaryRows.LIGHT_MEMORY);
 
     private Main() {}
 
@@ -16,18 +43,26 @@ public final class Main {
                     "benchmark: no " + options.etcd + ": run itests/compat/peers/build, or give --etcd=FILE");
             System.exit(1);
         }
+        if (options.loadTool != null && !Files.isExecutable(Path.of(options.loadTool))) {
+            System.err.println("benchmark: LOAD_TOOL is " + options.loadTool + ", which is not a program's path");
+            System.exit(1);
+        }
+        if (options.chart != null
+                && !Files.isDirectory(options.chart.toAbsolutePath().resolveSibling(""))) {
+            System.err.println("benchmark: the directory of " + options.chart + " does not exist");
+            System.exit(1);
+        }
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
+        long begun = System.nanoTime();
+        System.out.println(conditions(pair));
         for (String group : options.groups) {
-            String cpus =
-                    Set.of("--production", "--store", "--objects", "--ordinary", "--recipes", "--starts", "--catch-up")
-                                    .contains(group)
-                            ? Options.BOTH_CPUS
-                            : options.serverCpus;
-            Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
-                    + options.scale + ", beside etcd " + pair.version());
+            String cpus = ON_BOTH_CPUS.contains(group) ? Options.BOTH_CPUS : options.serverCpus;
+            int rounds = group.equals("--production") ? options.productionRounds : options.rounds;
+            Report.heading(
+                    group + ": servers on processors " + cpus + ", " + rounds + " rounds, scale " + options.scale);
             switch (group) {
                 case "--production" -> new ProductionRows(pair).run();
                 case "--member" -> new MemberRows(pair).run();
@@ -35,6 +70,8 @@ public final class Main {
                 case "--store" -> StoreRows.run(pair);
                 case "--objects" -> ObjectRows.run(pair);
                 case "--ordinary" -> new OrdinaryRows(pair).run();
+                case "--light" -> new OrdinaryRows(pair).runLight();
+                case "--distributions" -> new DistributionRows(pair).run();
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--growth" -> new GrowthRows(pair).run();
                 case "--swaps" -> new SwapRows(pair).run();
@@ -49,6 +86,19 @@ public final class Main {
                 default -> throw new IllegalArgumentException(group);
             }
         }
-        System.out.println("\nbenchmark finished");
+        Report.summary("The README's table", README_ROWS);
+        System.out.println("\nbenchmark finished in "
+                + Duration.ofNanos(System.nanoTime() - begun).toSeconds() + " s");
+    }
+
+    /** What the manual must say about a run. */
+    private static String conditions(Pair pair) throws IOException {
+        String quoin = Program.output(Distribution.program("etcd"), "--version")
+                .lines()
+                .filter(line -> line.contains("Quoin"))
+                .collect(joining(" "));
+        return "etcd " + pair.version() + "; " + quoin + "; Java " + Runtime.version() + "; "
+                + Runtime.getRuntime().availableProcessors() + " processors; the driver of --production is "
+                + (pair.options().loadTool == null ? "the benchmark's own" : "etcd's load tool");
     }
 }

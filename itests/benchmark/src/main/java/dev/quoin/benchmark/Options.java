@@ -15,6 +15,7 @@ final class Options {
 
     final List<String> groups = new ArrayList<>();
     int rounds = 3;
+    int productionRounds = 1;
     double scale = 1;
     String serverCpus = "0";
     Path etcd =
@@ -22,6 +23,9 @@ final class Options {
 
     @Nullable
     Path chart;
+
+    /** etcd's {@code tools/benchmark}. */
+    final @Nullable String loadTool = System.getenv("LOAD_TOOL");
 
     long storeKeys = 300_000;
     int storeValueBytes = 4_000;
@@ -48,6 +52,8 @@ final class Options {
                         "--large",
                         "--store",
                         "--objects",
+                        "--light",
+                        "--distributions",
                         "--ordinary",
                         "--limits",
                         "--recipes",
@@ -62,7 +68,10 @@ final class Options {
                 case "--engine" -> options.engine = value;
                 case "--bundle" -> options.bundles.add(Path.of(value));
                 case "--quoin-alone" -> options.quoinAlone = true;
-                case "--rounds" -> options.rounds = Integer.parseInt(value);
+                case "--rounds" -> {
+                    options.rounds = Integer.parseInt(value);
+                    options.productionRounds = options.rounds;
+                }
                 case "--scale" -> options.scale = Double.parseDouble(value);
                 case "--server-cpus" -> options.serverCpus = value;
                 case "--shared" -> options.serverCpus = BOTH_CPUS;
@@ -84,7 +93,7 @@ final class Options {
             }
         }
         if (options.groups.isEmpty()) {
-            options.groups.addAll(List.of("--ordinary", "--production"));
+            options.groups.addAll(List.of("--production", "--light", "--starts", "--distributions"));
         }
         return options;
     }
@@ -111,19 +120,23 @@ final class Options {
     private static final String HELP = """
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
-            Groups of rows; several may be given, and the default is --ordinary --production:
+            Without a group, these four run. They measure all figures of the manual, in less than 20 minutes on two processors:
               --production      three new members with mutual TLS and the driver on both processors. The driver is etcd's
                                 tools/benchmark where LOAD_TOOL names it; with kube-apiserver where KUBE_APISERVER names one
+              --light           three members of each at the same time: memory and CPU time under a few updates a second
+              --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
+              --distributions   the size, start and memory of custom distributions
+
+            Further groups; several may be given:
               --member          requests to one member; the v2 rows compare with /usr/bin/etcd
               --large           values of 10 kB and 1 MB, and a list of 100 MB
               --store           1.2 GB of objects like those of Kubernetes, once, on both processors: lists and maintenance beside 300
                                 watched updates a second, restarts, a new member and a restore
               --objects         three new members with mutual TLS: after 100,000 small puts, values of 4 kB and of 100 kB
-              --ordinary        three members of each at the same time, for an hour: memory and CPU time under a few updates a
-                                second ("paced"), the same load beside busy loops ("overloaded"), and lone puts ("mutual TLS")
+              --ordinary        the load of --light for an hour, while leaders fail ("paced"), the same load beside busy loops
+                                ("overloaded"), and lone puts ("mutual TLS")
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --growth          the CPU time of five jobs at one size and at ten times that size
-              --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --cluster         three members of each
               --catch-up        three members with 500 MB and a heap of 256 MiB, once, under steady writes of 256 B, 100 kB and 1 MB:
                                 a checkpoint, a new member behind a slow link, a paused or stopped follower, and a rolling
@@ -145,12 +158,12 @@ final class Options {
               --bundle=JAR      a bundle to add to Quoin's members, such as that of --engine=rocksdb
               --quoin-alone     --store leaves etcd out, to show how Quoin's figures grow with the data
               --only=REGEX      only the rows in whose name REGEX is found
-              --rounds=N        rounds of each row (3)
+              --rounds=N        rounds of each row (3; 1 for --production)
               --scale=X         times as many requests (1)
               --server-cpus=L   processors of the servers (0); DRIVER_CPUS sets the driver's (1)
               --shared          servers and driver share processors 0 and 1
               --leader-kills=N  how often --cluster kills the leader (40)
-              --update-rate=N   the updates a second of --ordinary (5)
+              --update-rate=N   the updates a second of --light and --ordinary (5)
               --smoke           a few requests from a few clients, beside /usr/bin/etcd; the figures mean nothing
 
             QUOIN_HOME is the distribution, and QUOIN_JAVA its JVM.""";

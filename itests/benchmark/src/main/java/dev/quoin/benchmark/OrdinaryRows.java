@@ -10,6 +10,13 @@ import java.util.function.ToLongFunction;
 
 /** What a cluster costs far from saturation. The two clusters run at the same time, so that both meet the same machine. */
 final class OrdinaryRows {
+    static final String LIGHT_CPU = "light load: a member's CPU ms a second";
+    static final String LIGHT_MEMORY = "light load: a member's anonymous MiB";
+
+    /** One minute at the default rate. */
+    private static final int LIGHT_WARM_UP_UPDATES = 300;
+
+    private static final int LIGHT_UPDATES = 900;
     private static final int UPDATES = 15_000;
     private static final int PARTS = 3;
 
@@ -50,6 +57,11 @@ final class OrdinaryRows {
         onNewClusters("mutual TLS", true, OWN_SESSION, this::lonePuts);
     }
 
+    /** The same load for a few minutes, without outages. */
+    void runLight() throws IOException, InterruptedException {
+        onNewClusters("light load", false, OWN_SESSION, this::light);
+    }
+
     private void onNewClusters(String name, boolean tls, List<String> runner, Rows rows)
             throws IOException, InterruptedException {
         if (options.wants(name)) {
@@ -73,6 +85,19 @@ final class OrdinaryRows {
         return OrdinaryLoad.start(
                 Outages.spared(cluster).stream().map(ServerProcess::port).toList(),
                 Duration.ofSeconds(1).dividedBy(options.updateRate));
+    }
+
+    private void light(List<ClusterProcesses> clusters) throws IOException {
+        try (OrdinaryLoad etcd = load(clusters.get(0));
+                OrdinaryLoad quoin = load(clusters.get(1))) {
+            awaitUpdates(options.scaled(LIGHT_WARM_UP_UPDATES), etcd, quoin);
+            cpuRow(LIGHT_CPU, clusters, () -> awaitUpdates(options.scaled(LIGHT_UPDATES), etcd, quoin));
+            row(LIGHT_MEMORY, means(clusters, member -> member.mebibytes("RssAnon")));
+            row("light load: a member's open files", means(clusters, ServerProcess::openFiles));
+            countRow("light load: failed calls", List.of(etcd, quoin), OrdinaryLoad::failures);
+        }
+        Await.millis(options.unscaled(SETTLE_MILLIS, 0));
+        idle("light load", clusters);
     }
 
     private void paced(List<ClusterProcesses> clusters) throws IOException {

@@ -13,20 +13,28 @@ import org.jspecify.annotations.Nullable;
  * {@code LOAD_TOOL} names it, except in the row for Java clients.
  */
 final class ProductionRows {
+    static final String FIRST_PUTS = "300 clients: puts a second, the first 10,000";
+    static final String ALL_PUTS = "300 clients: puts a second, the whole million";
+    static final String LONE_PUT = "one client: median ms for a put at the leader";
+    static final String LAST_LATENCY = "300 clients: p99 in ms, the last 100,000 puts";
+
     private static final List<String> NAMES = List.of(
-            "seconds to ready",
-            "300 clients: puts a second, the first 10,000",
-            "300 clients: puts a second, the second 10,000",
-            "300 clients: puts a second, the next 80,000",
+            "three members: seconds to ready",
+            FIRST_PUTS,
+            "300 clients: puts a second, the last 100,000",
+            ALL_PUTS,
+            LAST_LATENCY,
             "one client: median ms for a put through a follower",
-            "one client: median ms for a put at the leader",
-            "seconds until a new member has caught up with 200,000 puts",
-            "300 clients: puts a second, after a million",
-            "300 clients: p99 in ms, after a million",
-            "300 Java clients: puts a second, after a million",
+            LONE_PUT,
+            "seconds until a new member has caught up",
+            "300 Java clients: puts a second",
             "300 clients: transactions of 4 kB a second",
             "8 clients: puts of 100 kB a second",
             "resident MiB of a member after these loads");
+
+    /** The first million puts, in thousands. Each interval is one run of the driver and one point of the chart. */
+    private static final List<Integer> INTERVALS =
+            List.of(10, 10, 20, 30, 30, 50, 50, 100, 100, 100, 100, 100, 100, 100, 100);
 
     private static final int CLIENTS = 300;
     private static final long KEYS = 200_000;
@@ -38,7 +46,6 @@ final class ProductionRows {
     private final Pair pair;
     private final Options options;
     private final Chart chart = new Chart();
-    private final @Nullable String loadTool = System.getenv("LOAD_TOOL");
 
     ProductionRows(Pair pair) {
         this.pair = pair;
@@ -55,7 +62,7 @@ final class ProductionRows {
         if (!options.smoke) {
             warmUpDriver();
         }
-        pair.inTurn(options.rounds, List.of("one client: median ms of the first 600 puts"), subject -> {
+        pair.inTurn(options.productionRounds, List.of("one client: median ms of the first 600 puts"), subject -> {
             try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true)) {
                 return new double[] {
                     driver(cluster)
@@ -64,7 +71,7 @@ final class ProductionRows {
                 };
             }
         });
-        pair.inTurn(options.rounds, NAMES.subList(0, rows), subject -> {
+        pair.inTurn(options.productionRounds, NAMES.subList(0, rows), subject -> {
             try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true)) {
                 return new Round(subject, cluster).figures(rows);
             }
@@ -76,7 +83,7 @@ final class ProductionRows {
     }
 
     private Driver driver(ClusterProcesses cluster) {
-        return loadTool == null ? Driver.java(cluster) : new LoadTool(loadTool);
+        return options.loadTool == null ? Driver.java(cluster) : new LoadTool(options.loadTool);
     }
 
     /** So that the Java driver's own compilation, of handshakes too, is in no figure. */
@@ -100,7 +107,6 @@ final class ProductionRows {
     private final class Round {
         private final Subject subject;
         private final ClusterProcesses cluster;
-        private long served;
 
         Round(Subject subject, ClusterProcesses cluster) {
             this.subject = subject;
@@ -110,12 +116,9 @@ final class ProductionRows {
         double[] figures(int rows) throws IOException, InterruptedException {
             List<Step> steps = List.of(
                     () -> List.of(cluster.members().get(0).secondsSinceLaunch()),
-                    () -> List.of(puts(10_000).perSecond()),
-                    () -> List.of(puts(10_000).perSecond()),
-                    () -> List.of(puts(80_000).perSecond()),
+                    this::firstMillion,
                     () -> List.of(lonePut(cluster.follower()), lonePut(cluster.leader())),
-                    this::catchUp,
-                    this::afterAMillion,
+                    () -> List.of(cluster.addAndCatchUp()),
                     () -> List.of(
                             send(Driver.java(cluster), CLIENTS, PUTS, 100_000).perSecond()),
                     () -> List.of(send(driver(cluster), CLIENTS, new Writes(10_000, 4_000, true), 20_000)
@@ -137,25 +140,22 @@ final class ProductionRows {
                     .p50Millis();
         }
 
-        private List<Double> catchUp() throws IOException, InterruptedException {
-            puts(200_000 - served);
-            return List.of(cluster.addAndCatchUp());
-        }
-
-        private List<Double> afterAMillion() throws IOException, InterruptedException {
-            while (served < 1_000_000) {
-                puts(200_000);
+        /** Nothing else runs between the intervals, because a pause would give Quoin's compiler time that the chart does not show. */
+        private List<Double> firstMillion() throws IOException, InterruptedException {
+            List<Figures> intervals = new ArrayList<>();
+            long served = 0;
+            double seconds = 0;
+            for (int thousands : INTERVALS) {
+                long puts = options.scaled(1_000L * thousands);
+                Figures figures = driver(cluster).send(cluster.members(), options.width(CLIENTS), PUTS, puts);
+                intervals.add(figures);
+                chart.add(subject.kind(), served, served + puts, figures.perSecond());
+                served += puts;
+                seconds += puts / figures.perSecond();
+                Report.progress(subject.kind() + ": puts a second, up to put " + served, figures.perSecond());
             }
-            Figures last = puts(100_000);
-            return List.of(last.perSecond(), last.p99Millis());
-        }
-
-        /** The next part of the chart's curve. */
-        private Figures puts(long count) throws IOException, InterruptedException {
-            Figures figures = send(driver(cluster), CLIENTS, PUTS, count);
-            served += count;
-            chart.add(subject.kind(), served, figures.perSecond());
-            return figures;
+            Figures last = intervals.get(intervals.size() - 1);
+            return List.of(intervals.get(0).perSecond(), last.perSecond(), served / seconds, last.p99Millis());
         }
 
         private Figures send(Driver driver, int clients, Writes writes, long count)
@@ -168,7 +168,7 @@ final class ProductionRows {
         if (program == null) {
             return;
         }
-        pair.inTurn(options.rounds, List.of("kube-apiserver: seconds to create 10,000 objects"), subject -> {
+        pair.inTurn(options.productionRounds, List.of("kube-apiserver: seconds to create 10,000 objects"), subject -> {
             try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true);
                     ApiServer server = ApiServer.start(program, cluster.members())) {
                 return new double[] {server.secondsToCreate((int) options.scaled(10_000))};

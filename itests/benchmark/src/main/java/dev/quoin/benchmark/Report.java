@@ -1,18 +1,31 @@
 package dev.quoin.benchmark;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Prints the Markdown tables, row by row. */
 final class Report {
     private static final String REQUESTS =
             "| operation | etcd /s | Quoin | ÷ | etcd CPU µs | Quoin | ÷ | etcd p50 ms | Quoin "
                     + "| etcd p99 ms | Quoin |\n|---|---|---|---|---|---|---|---|---|---|---|";
-    private static final String TOTALS = "| figure | etcd | Quoin | ÷ |\n|---|---|---|---|";
+    private static final String TOTALS = "| figure | etcd | Quoin | Quoin ÷ etcd |\n|---|--:|--:|--:|";
+    private static final String DISTRIBUTIONS =
+            "| distribution | features | bundles | tarball MiB | unpacked MiB | seconds to ready | resident MiB |\n"
+                    + "|---|---|--:|--:|--:|--:|--:|";
 
     private static final String GROWTH =
             "| job | n | etcd CPU s at n | at 10n | × | Quoin at n | at 10n | × | ÷ at 10n |\n|---|---|---|---|---|---|---|---|---|";
+
+    /** The medians of etcd and Quoin in each row that {@link #total} has printed. */
+    private static final Map<String, double[]> MEDIANS = new HashMap<>();
+
     private static String table = "";
 
     private Report() {}
@@ -45,12 +58,27 @@ final class Report {
 
     /** The medians and ranges of both, and the ratio of the medians. */
     static void total(String what, double[] ofEtcd, double[] ofQuoin) {
-        print(
-                TOTALS,
-                what,
-                spread(ofEtcd),
-                spread(ofQuoin),
-                ratio(Comparison.median(ofQuoin) / Comparison.median(ofEtcd)));
+        double etcd = Comparison.median(ofEtcd);
+        double quoin = Comparison.median(ofQuoin);
+        MEDIANS.put(what, new double[] {etcd, quoin});
+        print(TOTALS, what, spread(ofEtcd), spread(ofQuoin), ratio(quoin / etcd));
+    }
+
+    /** Repeats some rows of {@link #total} without their ranges, if all of them were measured. */
+    static void summary(String heading, List<String> names) {
+        if (!MEDIANS.keySet().containsAll(names)) {
+            return;
+        }
+        heading(heading);
+        for (String name : names) {
+            double[] medians = requireNonNull(MEDIANS.get(name));
+            print(TOTALS, name, number(medians[0]), number(medians[1]), ratio(medians[1] / medians[0]));
+        }
+    }
+
+    static void distribution(String name, String features, long bundles, double... figures) {
+        String cells = Arrays.stream(figures).mapToObj(Report::number).collect(joining(" | "));
+        print(DISTRIBUTIONS, name, "`" + features + "`", Long.toString(bundles), cells);
     }
 
     /** Prints the CPU seconds of a job at the sizes n and 10n, and the factors by which they grow. */
@@ -84,7 +112,9 @@ final class Report {
 
     private static String number(double value) {
         return String.format(
-                Locale.ROOT, value >= 100 ? "%,.0f" : value >= 10 ? "%.1f" : value >= 0.1 ? "%.2f" : "%.3f", value);
+                Locale.ROOT,
+                value >= 100 || value == 0 ? "%,.0f" : value >= 10 ? "%.1f" : value >= 0.1 ? "%.2f" : "%.3f",
+                value);
     }
 
     private static String ratio(double value) {

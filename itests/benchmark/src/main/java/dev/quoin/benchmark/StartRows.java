@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows of cold processes, which get both processors. */
 final class StartRows {
+    static final String READY = "one member: seconds to ready";
+
     private static final String BOTH = Options.BOTH_CPUS;
 
     private final Pair pair;
@@ -29,9 +31,9 @@ final class StartRows {
         pair.inTurn(
                 rounds,
                 List.of(
-                        "one member: seconds to ready",
+                        READY,
                         "one member: CPU seconds to ready",
-                        "one member: RSS in MiB when ready",
+                        "one member: resident MiB when ready",
                         "one member: seconds from SIGKILL to the first put"),
                 StartRows::oneMember);
 
@@ -88,29 +90,19 @@ final class StartRows {
         }
     }
 
-    /** Both programs write to the same etcd. A JVM that loads one class and ends shows what no Java program can go below. */
+    /** Both programs write to the same etcd. */
     private void etcdctl() throws IOException, InterruptedException {
-        List<String> names = List.of("ms of etcdctl put", "ms of Go's etcdctl put, beside an empty JVM");
+        String name = "ms for `etcdctl put`";
         Path ofGo = options.etcd.resolveSibling("etcdctl");
-        if (names.stream().noneMatch(options::wants) || !Files.isExecutable(ofGo)) {
+        if (!options.wants(name) || !Files.isExecutable(ofGo)) {
             return;
         }
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        List<String> empty = List.of(
-                java.toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "--dry-run",
-                "-cp",
-                System.getProperty("java.class.path").split(":", 2)[0],
-                Main.class.getName());
         try (ServerProcess server = ServerProcess.start(pair.etcd(), BOTH, false)) {
-            pair.inTurn(3 * options.rounds, names, subject -> {
+            pair.inTurn(3 * options.rounds, List.of(name), subject -> {
                 Path program = pair.choose(subject, ofGo, Distribution.program("etcdctl"));
                 List<String> put =
                         List.of(program.toString(), "--endpoints=127.0.0.1:" + server.port(), "put", "k", "v");
-                return new double[] {millis(put), millis(pair.choose(subject, put, empty))};
+                return new double[] {millis(put)};
             });
         }
     }
