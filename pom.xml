@@ -7,7 +7,7 @@
 
   <groupId>dev.quoin</groupId>
   <artifactId>quoin</artifactId>
-  <version>1.5.0-SNAPSHOT</version>
+  <version>1.5.0</version>
   <packaging>pom</packaging>
   <name>Quoin</name>
   <description>An etcd that can be taken apart</description>
@@ -112,7 +112,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-04T17:59:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T07:55:15Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
     <!--

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.quoin</groupId>
     <artifactId>custom-distribution</artifactId>
-    <version>1.5.0-SNAPSHOT</version>
+    <version>1.5.0</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
-      <version>1.5.0-SNAPSHOT</version>
+      <version>1.5.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
