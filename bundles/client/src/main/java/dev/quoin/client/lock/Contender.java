@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request whose outcome is unknown may be applied at any later time. A late deletion does no harm, because it names a create
  * revision, and the key is not written again until that revision is known to be gone. A late put can only bring back an absent
  * key, so after such a put the contender watches the key, and deletes it again, for as long as the lease lives.
+ *
+ * <p>During an outage it remembers releases and withdrawals, and deletes the key when the cluster returns. A caller
+ * that has withdrawn its claim may claim again at once.
  */
 final class Contender extends Reconciler {
     static final Status EXPIRED = Status.ABORTED.withDescription("mutex: session is expired");
