@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While one is absent and expected, its callers wait for a while and then get {@code UNAVAILABLE}, because clients give up their
  * watches and logins on a refusal. They do not wait for one that has never started: it may need a serving member in order to start.
+ *
+ * <p>A starting member expects only an authenticator that a component declares as its service. The users of one that is
+ * registered by code are refused until it is registered.
  */
 public final class Authenticators extends PluginTracker<AuthenticatorRunner> {
     /** For how long after an authenticator has left its callers wait for its return. */

@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
  * A request that waits for a filter past the expiry is refused. Streams also end within a second when their user is
  * deleted, and within about a minute when no authenticator accepts their bearer token any more. While an authenticator
  * fails, starts or waits for a service, open watches go on until their login expires.
+ *
+ * <p>The gRPC proxy's cache may answer for 10 s after a login has expired. A follower forwards {@code member promote}
+ * with the caller's token, so the leader must accept that token too.
  */
 public final class ExternalLogins implements AutoCloseable {
     static final int WAITING_MAX = 10_000;
