@@ -55,6 +55,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -420,7 +421,7 @@ class AppliedEntriesTest {
         }
 
         @Override
-        public void answerConfChange(long id, String refusal) {}
+        public void answerConfChange(long id, Optional<String> refusal) {}
     }
 
     private static final class NoEvents implements EntryApplier.ApplyEvents {

@@ -16,6 +16,7 @@ import dev.quoin.server.membership.Removal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,19 +67,19 @@ final class ConfChangeApplier {
         confState = restored;
     }
 
-    /** Applies a change, and returns why it was refused, or the empty string. */
-    String applyOrReturnRefusal(StoreTxn txn, ConfChange change) throws IOException, UnknownEntryException {
+    /** Applies a change, or returns why it is refused. */
+    Optional<String> applyOrReturnRefusal(StoreTxn txn, ConfChange change) throws IOException, UnknownEntryException {
         if (change.changes().size() != 1) {
             throw new UnknownEntryException("ConfChangeV2");
         }
         ConfChangeSingle single = change.changes().get(0);
         String text = new String(change.context(), StandardCharsets.UTF_8);
         MembershipJson.Parsed context = MembershipJson.parse(single.type() == ConfChangeType.REMOVE_NODE ? "{}" : text);
-        String refusal = rules.refusal(single.type(), single.nodeId(), context.member(), context.promote());
-        if (context.beyondLimit() && refusal.equals(ConfChangeRules.TOO_MANY_LEARNERS)) {
+        Optional<String> refusal = rules.refusal(single.type(), single.nodeId(), context.member(), context.promote());
+        if (context.beyondLimit() && refusal.equals(Optional.of(ConfChangeRules.TOO_MANY_LEARNERS))) {
             // etcd and earlier releases would refuse the entry, so they must start from a snapshot after it.
             membership.versions().requestSnapshot();
-        } else if (!refusal.isEmpty()) {
+        } else if (refusal.isPresent()) {
             confState = raft.apply(change.refused());
             return refusal;
         }
@@ -88,7 +89,7 @@ final class ConfChangeApplier {
         } catch (V2Exception e) {
             throw new IOException("the v2 tree does not take a change of membership: " + e.getMessage(), e);
         }
-        return "";
+        return Optional.empty();
     }
 
     private void change(StoreTxn txn, ConfChangeSingle single, MembershipJson.Parsed context, String text)

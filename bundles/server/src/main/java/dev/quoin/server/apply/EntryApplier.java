@@ -24,6 +24,7 @@ import dev.quoin.server.raft.Applier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -239,7 +240,7 @@ public final class EntryApplier implements Applier {
     private void applyEntry(StoreTxn txn, Entry entry) throws IOException, UnknownEntryException {
         if (entry.type() != EntryType.NORMAL) {
             ConfChange change = rafts.confChange(entry);
-            String refusal = confChanges.applyOrReturnRefusal(txn, change);
+            Optional<String> refusal = confChanges.applyOrReturnRefusal(txn, change);
             slow.entryBegins();
             answers.add(() -> proposed.answerConfChange(change.id(), refusal));
         } else if (entry.size() == 0) {

@@ -1,6 +1,7 @@
 package dev.quoin.server.apply;
 
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of this member's own clients that wait for their entry. */
@@ -13,8 +14,8 @@ public interface Proposed {
     /** Answers the waiting request. Called after the entry's transaction has ended. */
     void answer(long id, Outcome outcome);
 
-    /** Answers a membership request: with an error text, or with the empty string once it is applied. */
-    void answerConfChange(long id, String refusal);
+    /** Answers a membership request, which was applied unless there is a refusal. */
+    void answerConfChange(long id, Optional<String> refusal);
 
     /** Answers the waiting v2 request. */
     default void answerV2(long id, V2Outcome outcome) {

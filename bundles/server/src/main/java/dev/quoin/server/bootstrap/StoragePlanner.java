@@ -106,10 +106,11 @@ public final class StoragePlanner {
         String reason;
         try {
             StateStore store = backend.open(directory.snap());
-            reason = SafeCaller.closeOnFailure(store, () -> defect(store, indexOf(newest)));
-            if (reason.isEmpty()) {
-                return new StoragePlan(Source.BACKEND, directory.backend(), newest, store, reason);
+            Optional<String> defect = SafeCaller.closeOnFailure(store, () -> defect(store, indexOf(newest)));
+            if (defect.isEmpty()) {
+                return new StoragePlan(Source.BACKEND, directory.backend(), newest, store, "");
             }
+            reason = defect.get();
             store.close();
         } catch (DamagedStoreException | CorruptRecordException e) {
             LOG.atError().setCause(e).log("the backend is damaged");
@@ -118,17 +119,18 @@ public final class StoragePlanner {
         return replacement(newest, withLog, reason);
     }
 
-    /** Why the log cannot be replayed into a store; empty if it can. */
-    private String defect(StateStore store, long snapshotIndex) throws IOException {
+    /** Returns why the log cannot be replayed into a store. */
+    private Optional<String> defect(StateStore store, long snapshotIndex) throws IOException {
         long index = ConsistentIndex.read(store);
         if (ImageImport.unfinished(store)) {
-            return "the backend is incomplete";
+            return Optional.of("the backend is incomplete");
         }
         if (index < snapshotIndex) {
-            return "the backend ends at index " + index + ", before the newest snapshot at " + snapshotIndex;
+            return Optional.of(
+                    "the backend ends at index " + index + ", before the newest snapshot at " + snapshotIndex);
         }
         boolean hasBase = index == 0 && (directory.hasEtcdDatabase(disk) || disk.exists(directory.checkpoint(0)));
-        return hasBase ? "the backend is empty" : "";
+        return hasBase ? Optional.of("the backend is empty") : Optional.empty();
     }
 
     private StoragePlan replacement(Optional<StoredSnapshot> newest, boolean withLog, String reason)

@@ -3,6 +3,7 @@ package dev.quoin.server.membership;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.EtcdError;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +35,17 @@ public final class ConfChangeRules {
         this.learnersMax = learnersMax;
     }
 
-    /** Why a change is refused, in etcd's words, or the empty string. */
-    public String refusal(ConfChangeType type, long id, ClusterMember subject, boolean promote) {
+    /** Returns why a change is refused, in etcd's words. */
+    public Optional<String> refusal(ConfChangeType type, long id, ClusterMember subject, boolean promote) {
         if (membership.removed(id)) {
-            return ID_REMOVED;
+            return Optional.of(ID_REMOVED);
         }
         ClusterMember known = membership.member(id);
         return switch (type) {
             case ADD_NODE, ADD_LEARNER_NODE -> promote ? promotionRefusal(known) : additionRefusal(known, subject);
-            case REMOVE_NODE -> known == null ? ID_NOT_FOUND : "";
-            case UPDATE_NODE -> known == null ? ID_NOT_FOUND : urlRefusal(membership.members(), id, subject.peerUrls());
+            case REMOVE_NODE -> known == null ? Optional.of(ID_NOT_FOUND) : Optional.empty();
+            case UPDATE_NODE ->
+                known == null ? Optional.of(ID_NOT_FOUND) : urlRefusal(membership.members(), id, subject.peerUrls());
         };
     }
 
@@ -59,22 +61,22 @@ public final class ConfChangeRules {
         };
     }
 
-    private static String promotionRefusal(@Nullable ClusterMember known) {
+    private static Optional<String> promotionRefusal(@Nullable ClusterMember known) {
         if (known == null) {
-            return ID_NOT_FOUND;
+            return Optional.of(ID_NOT_FOUND);
         }
-        return known.learner() ? "" : NOT_LEARNER;
+        return known.learner() ? Optional.empty() : Optional.of(NOT_LEARNER);
     }
 
-    private String additionRefusal(@Nullable ClusterMember known, ClusterMember subject) {
+    private Optional<String> additionRefusal(@Nullable ClusterMember known, ClusterMember subject) {
         if (known != null) {
-            return ID_EXISTS;
+            return Optional.of(ID_EXISTS);
         }
-        String refusal = urlRefusal(membership.members(), 0, subject.peerUrls());
-        if (!refusal.isEmpty() || !subject.learner()) {
+        Optional<String> refusal = urlRefusal(membership.members(), 0, subject.peerUrls());
+        if (refusal.isPresent() || !subject.learner()) {
             return refusal;
         }
-        return takesLearner() ? "" : TOO_MANY_LEARNERS;
+        return takesLearner() ? Optional.empty() : Optional.of(TOO_MANY_LEARNERS);
     }
 
     /** Whether the cluster has room for another learner. */
@@ -87,12 +89,12 @@ public final class ConfChangeRules {
         return counts ? learnersMax : LEARNERS_MAX;
     }
 
-    private static String urlRefusal(List<ClusterMember> members, long except, List<String> peerUrls) {
+    private static Optional<String> urlRefusal(List<ClusterMember> members, long except, List<String> peerUrls) {
         for (ClusterMember member : members) {
             if (member.id() != except && member.peerUrls().stream().anyMatch(peerUrls::contains)) {
-                return URL_EXISTS;
+                return Optional.of(URL_EXISTS);
             }
         }
-        return "";
+        return Optional.empty();
     }
 }

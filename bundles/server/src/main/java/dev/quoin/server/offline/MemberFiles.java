@@ -60,7 +60,7 @@ public final class MemberFiles {
     }
 
     /** See {@link DataCheck#foreignFiles}. */
-    public String foreignFiles(Readers readers, V2Stores trees, boolean running) throws IOException {
+    public Optional<String> foreignFiles(Readers readers, V2Stores trees, boolean running) throws IOException {
         return new DataCheck(directory, readers.logs(), null, readers.snapshots(), readers.images(), trees)
                 .foreignFiles(running);
     }

@@ -19,6 +19,7 @@ import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.ConfChangeRules;
 import dev.quoin.server.raft.RaftLoop;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -227,10 +228,11 @@ public final class Proposals implements Proposed {
     }
 
     @Override
-    public void answerConfChange(long id, String refusal) {
+    public void answerConfChange(long id, Optional<String> refusal) {
         Pending waiting = remove(id);
         if (waiting != null) {
-            MemberException failure = refusal.isEmpty() ? null : new MemberException(ConfChangeRules.error(refusal));
+            MemberException failure =
+                    refusal.isEmpty() ? null : new MemberException(ConfChangeRules.error(refusal.get()));
             waiting.completion.complete(new Outcome(null, failure, null));
         }
     }

@@ -62,29 +62,27 @@ public record DataCheck(
     }
 
     /**
-     * For the offline tools: returns why Quoin's own providers cannot read what third parties have written, or the empty string.
+     * For the offline tools: returns why Quoin's own providers cannot read what third parties have written.
      *
      * @param running whether the member has locked the log, so that only its snapshot can be read
      */
-    public String foreignFiles(boolean running) throws IOException {
+    public Optional<String> foreignFiles(boolean running) throws IOException {
         ProviderRecord record = new ProviderFiles(directory.snap()).read().orElse(ProviderRecord.NONE);
         List<ThirdParty> writers = record.last().stream()
                 .filter(provider -> STORING.contains(provider.service()))
                 .toList();
         if (writers.isEmpty()) {
-            return "";
+            return Optional.empty();
         }
         Set<CoreService> services = running
                 ? Set.of(CoreService.SNAPSHOT_FILES)
                 : writers.stream().map(ThirdParty::service).collect(Collectors.toSet());
-        String problem = problem(services, record.left(), 0);
-        return problem.isEmpty()
-                ? ""
-                : directory.root() + " was written through "
+        return problem(services, record.left(), 0)
+                .map(problem -> directory.root() + " was written through "
                         + writers.stream().map(ThirdParty::bundle).distinct().collect(Collectors.joining(", "))
                         + ", and this tool has only Quoin's own providers: " + problem
                         + ". Nothing was changed. Use etcdctl on the running member, or replace the member if its data is"
-                        + " damaged";
+                        + " damaged");
     }
 
     /** Returns whether the directory has a log in etcd's format, whatever the providers say. */
@@ -93,15 +91,15 @@ public record DataCheck(
     }
 
     /**
-     * Returns what the providers of some services do not find, or the empty string.
+     * Returns what the providers of some services do not find.
      *
      * @param applied the store's index, which the log must reach
      */
-    String problem(Set<CoreService> services, Holdings left, long applied) throws IOException {
+    Optional<String> problem(Set<CoreService> services, Holdings left, long applied) throws IOException {
         List<Path> brokenBefore = broken();
         try {
             read(services, left, applied);
-            return "";
+            return Optional.empty();
         } catch (IOException | RuntimeException e) {
             // A provider renames a snapshot that it cannot read, and cuts off the end of a log after it has kept a
             // copy.
@@ -112,7 +110,7 @@ public record DataCheck(
                     FileOperations.syncDirectory(file.resolveSibling("."));
                 }
             }
-            return FailureText.of(e);
+            return Optional.of(FailureText.of(e));
         }
     }
 

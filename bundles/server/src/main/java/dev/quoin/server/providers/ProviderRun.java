@@ -114,10 +114,10 @@ public final class ProviderRun {
             return;
         }
         dependencies.logs().checkUnused(directory.wal());
-        String problem = check.problem(
+        Optional<String> problem = check.problem(
                 rolledBack ? Set.of() : changed, record.left(), rolledBack ? 0 : appliedIndexToReach(dependencies));
-        if (!problem.isEmpty()) {
-            throw refusal(problem);
+        if (problem.isPresent()) {
+            throw refusal(problem.get());
         }
         if (changed.contains(CoreService.MVCC)
                 && !of(CoreService.MVCC, providers).equals(of(CoreService.MVCC, record.last()))) {

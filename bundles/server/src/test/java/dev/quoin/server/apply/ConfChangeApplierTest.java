@@ -16,6 +16,7 @@ import dev.quoin.server.membership.MembershipJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a committed change of membership does beside Raft: in the membership and in the peer transport. Member 1 applies. */
@@ -98,7 +99,7 @@ class ConfChangeApplierTest {
 
     @Test
     void tellsRaftToChangeNothingWhereAChangeDoesNotFit() throws Exception {
-        assertThat(apply(ConfChangeType.REMOVE_NODE, 9, "")).isEqualTo("membership: ID not found");
+        assertThat(apply(ConfChangeType.REMOVE_NODE, 9, "")).hasValue("membership: ID not found");
         assertThat(raft.get(0).changes().get(0).nodeId()).isZero();
         assertThat(peers.calls).isEmpty();
     }
@@ -118,7 +119,7 @@ class ConfChangeApplierTest {
         assertThat(members.membership.members()).hasSize(2);
     }
 
-    private String apply(ConfChangeType type, long id, String context) throws Exception {
+    private Optional<String> apply(ConfChangeType type, long id, String context) throws Exception {
         byte[] bytes = context.getBytes(StandardCharsets.UTF_8);
         return applier.applyOrReturnRefusal(members.store.begin(), ConfChange.single(7, type, id, bytes));
     }

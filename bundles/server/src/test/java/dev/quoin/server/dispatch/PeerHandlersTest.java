@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -242,7 +243,8 @@ class PeerHandlersTest {
         pages.handle(request("POST", "/members/promote/" + id, ""), responder);
         scripted.settle();
         scripted.settle();
-        proposing.proposals.answerConfChange(scripted.raft.changes.get(before).id(), refusal);
+        proposing.proposals.answerConfChange(
+                scripted.raft.changes.get(before).id(), Optional.of(refusal).filter(text -> !text.isEmpty()));
         return responder.answer;
     }
 

@@ -7,6 +7,7 @@ import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +52,7 @@ class ConfChangeRulesTest {
     void decidesAsEtcdDoes(ConfChangeType type, long id, String url, boolean promote, String refusal) {
         ClusterMember subject = member(id, url, type == ConfChangeType.ADD_LEARNER_NODE);
         assertThat(new ConfChangeRules(membership, 1).refusal(type, id, subject, promote))
-                .isEqualTo(refusal);
+                .isEqualTo(Optional.of(refusal).filter(text -> !text.isEmpty()));
     }
 
     @Test
@@ -74,7 +75,7 @@ class ConfChangeRulesTest {
         membership.setClusterVersion(new MapStore().begin(), clusterVersion);
         ClusterMember learner = member(3, "http://c:1", true);
         assertThat(new ConfChangeRules(membership, 2).refusal(ConfChangeType.ADD_LEARNER_NODE, 3, learner, false))
-                .isEqualTo(refusal);
+                .isEqualTo(Optional.of(refusal).filter(text -> !text.isEmpty()));
     }
 
     private static ClusterMember member(long id, String url, boolean learner) {

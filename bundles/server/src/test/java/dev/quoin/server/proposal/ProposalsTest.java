@@ -33,6 +33,7 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -124,7 +125,7 @@ class ProposalsTest {
         proposals.leaderChanged();
         scripted.settle();
         assertThat(scripted.raft.changes).hasSize(1);
-        proposals.answerConfChange(scripted.raft.changes.get(0).id(), "membership: ID removed");
+        proposals.answerConfChange(scripted.raft.changes.get(0).id(), Optional.of("membership: ID removed"));
         assertThat(outcomes.get(0).failure().text()).isEqualTo(EtcdError.MEMBER_NOT_FOUND.text());
     }
 

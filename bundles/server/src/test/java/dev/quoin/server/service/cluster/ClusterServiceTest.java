@@ -45,6 +45,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +105,7 @@ class ClusterServiceTest {
         assertThat(context(change))
                 .isEqualTo("{\"id\":" + Long.toUnsignedString(id) + ",\"peerURLs\":[\"http://y:1\",\"http://z:2\"]}");
         assertThat(answer.answered()).isFalse();
-        proposing.proposals.answerConfChange(change.id(), "");
+        proposing.proposals.answerConfChange(change.id(), Optional.empty());
         assertThat(answer.response().getMember().getID()).isEqualTo(id);
         assertThat(answer.response().getMembersCount()).isEqualTo(4);
         assertThat(answer.response().getHeader().getRevision()).isZero();
@@ -129,7 +130,7 @@ class ClusterServiceTest {
     void answersWhatWasFoundOutWhenTheEntryWasApplied(String refusal, EtcdError.Code code, String text)
             throws Exception {
         RecordedReply<MemberAddResponse> answer = add(false, "http://z:2");
-        proposing.proposals.answerConfChange(onlyChange().id(), refusal);
+        proposing.proposals.answerConfChange(onlyChange().id(), Optional.of(refusal));
         assertThat(answer.failure()).isEqualTo(text);
         assertThat(answer.code()).isEqualTo(code);
     }
@@ -176,7 +177,7 @@ class ClusterServiceTest {
                         .build(),
                 answer);
         assertThat(context(onlyChange())).isEqualTo("{\"id\":4,\"peerURLs\":[\"http://x:1\"],\"isLearner\":true}");
-        proposing.proposals.answerConfChange(onlyChange().id(), "");
+        proposing.proposals.answerConfChange(onlyChange().id(), Optional.empty());
         assertThat(answer.response().getMembersCount()).isEqualTo(4);
     }
 
@@ -193,7 +194,7 @@ class ClusterServiceTest {
         RecordedReply<MemberPromoteResponse> answer = promote(4);
         assertThat(context(onlyChange())).isEqualTo("{\"id\":4,\"peerURLs\":null,\"isPromote\":true}");
         assertThat(onlyChange().changes()).containsExactly(new ConfChangeSingle(ConfChangeType.ADD_NODE, 4));
-        proposing.proposals.answerConfChange(onlyChange().id(), "");
+        proposing.proposals.answerConfChange(onlyChange().id(), Optional.empty());
         assertThat(answer.response().getMembersCount()).isEqualTo(4);
         assertThat(meters.count("etcd_server_learner_promote_successes")).isEqualTo(1);
     }
@@ -239,7 +240,7 @@ class ClusterServiceTest {
         peers.answers("http://p:2", 200, "");
         List<String> outcome = promoteAdmitted();
         assertThat(onlyChange().changes()).containsExactly(new ConfChangeSingle(ConfChangeType.ADD_NODE, 4));
-        proposing.proposals.answerConfChange(onlyChange().id(), "");
+        proposing.proposals.answerConfChange(onlyChange().id(), Optional.empty());
         assertThat(outcome).containsExactly("promoted");
     }
 

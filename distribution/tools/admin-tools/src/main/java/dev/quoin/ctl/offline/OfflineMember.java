@@ -88,9 +88,9 @@ public final class OfflineMember {
     /** Throws if a third party's provider has written files that these providers cannot read. Returns this. */
     public OfflineMember requireReadable() throws IOException, CommandException {
         if (disk.exists(snapDirectory().resolve(DataLayout.PROVIDERS))) {
-            String problem = files().foreignFiles(readers(), v2Stores(), running());
-            if (!problem.isEmpty()) {
-                throw new CommandException(problem);
+            Optional<String> problem = files().foreignFiles(readers(), v2Stores(), running());
+            if (problem.isPresent()) {
+                throw new CommandException(problem.get());
             }
         }
         return this;
