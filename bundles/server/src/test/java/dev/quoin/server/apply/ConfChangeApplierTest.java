@@ -61,7 +61,7 @@ class ConfChangeApplierTest {
         members.add(3, true, "m3");
         ClusterMember learner = new ClusterMember(4, List.of("http://d:1"), true, "m4", List.of());
         assertThat(apply(ConfChangeType.ADD_LEARNER_NODE, 4, MembershipJson.addition(learner, false)))
-                .contains("too many learner");
+                .hasValue(ConfChangeRules.TOO_MANY_LEARNERS);
         assertThat(members.membership.versions().takeSnapshotRequest()).isFalse();
         assertThat(apply(ConfChangeType.ADD_LEARNER_NODE, 4, MembershipJson.addition(learner, true)))
                 .isEmpty();
