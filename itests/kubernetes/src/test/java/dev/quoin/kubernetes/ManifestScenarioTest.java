@@ -152,11 +152,13 @@ final class ManifestScenarioTest extends BackupFixture {
                     connecting.acknowledged().size(),
                     fresh);
         }
+        // The only member is removed while it runs, so it never learns the outcome of a put that is in flight then.
+        String inFlight = "leader|proposal dropped|timed out" + (size == 1 ? "|server stopped" : "");
         assertThat(List.of(kept, fresh))
-                .as("the failed puts, of which one may be in flight when the leader changes")
+                .as("the failed puts, of which one may be in flight when the leader changes or its member is removed")
                 .allSatisfy(failures -> assertThat(failures)
                         .hasSizeLessThan(2)
-                        .allMatch(failure -> failure.matches("(?s).*(leader|proposal dropped|timed out).*")));
+                        .allMatch(failure -> failure.matches("(?s).*(" + inFlight + ").*")));
     }
 
     private static Writers<Boolean> writer(List<String> failures, Writers.Put<Boolean> put) {
