@@ -96,6 +96,7 @@ public final class Main {
         String quoin = Program.output(Distribution.program("etcd"), "--version")
                 .lines()
                 .filter(line -> line.contains("Quoin"))
+                .map(line -> line.replaceFirst(".*(Quoin \\S+).*", "$1"))
                 .collect(joining(" "));
         return "etcd " + pair.version() + "; " + quoin + "; Java " + Runtime.version() + "; "
                 + Runtime.getRuntime().availableProcessors() + " processors; the driver of --production is "
