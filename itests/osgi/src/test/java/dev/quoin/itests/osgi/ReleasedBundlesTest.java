@@ -134,12 +134,16 @@ final class ReleasedBundlesTest {
                 Set<String> names = build.getValue().keySet();
                 client.put("started", "no");
                 container.run(build.getValue().values().stream()
-                                .map(jar -> "bundle install " + jar + "; ")
-                                .collect(Collectors.joining())
-                        + "backend switch journal");
-                // The previous store may still be being deleted, so its directory cannot be walked.
-                assertThat(home.resolve(data).resolve("member/snap/backend"))
-                        .isDirectoryContaining(store -> Files.exists(store.resolve("journal")));
+                        .map(jar -> "bundle install " + jar)
+                        .collect(Collectors.joining("; ")));
+                // From 1.4.0 on, the example's engine embeds a library, so ReleasedProjectsTest builds and runs it.
+                boolean journal = names.contains("com.example.journal");
+                if (journal) {
+                    container.run("backend switch journal");
+                    // The previous store may still be being deleted, so its directory cannot be walked.
+                    assertThat(home.resolve(data).resolve("member/snap/backend"))
+                            .isDirectoryContaining(store -> Files.exists(store.resolve("journal")));
+                }
                 check(names, client, shell, port);
                 if (names.contains("com.example.apikeys")) {
                     assertThat(shell.run(etcdctl
@@ -147,10 +151,8 @@ final class ReleasedBundlesTest {
                                     + ROOT))
                             .contains("key\nv\n");
                 }
-                container.run("backend switch xodus"
-                        + names.stream()
-                                .map(name -> "; bundle uninstall " + name)
-                                .collect(Collectors.joining()));
+                container.run((journal ? "backend switch xodus; " : "")
+                        + names.stream().map(name -> "bundle uninstall " + name).collect(Collectors.joining("; ")));
                 Await.until(
                         "the end of the election",
                         () -> client.range("example/leader").isEmpty());

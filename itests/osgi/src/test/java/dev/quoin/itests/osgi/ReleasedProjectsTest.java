@@ -92,6 +92,7 @@ final class ReleasedProjectsTest {
                 shell.run("mkdir home; tar xzf */target/*.tar.gz --strip-components=1 -C home");
                 try (Server member = Server.of(Server.Kind.QUOIN, project.resolve("data"))
                         .program(project.resolve("home/bin/etcd"))
+                        .flags(engineFlags(project))
                         .start()) {
                     member.awaitAnswer("/greeting", "Hello");
                     assertThat(member.print("put", "k", "v")).contains("OK");
@@ -106,6 +107,11 @@ final class ReleasedProjectsTest {
             }
             default -> throw new AssertionError("this test does not know how to run the example " + name);
         }
+    }
+
+    /** Chooses the example's own engine, where {@link ReleasedBundlesTest} does not run it. */
+    private static String[] engineFlags(Path project) {
+        return Files.exists(project.resolve("lmdb")) ? new String[] {"--storage-backend=lmdb"} : new String[0];
     }
 
     /** The Spring example up to 1.1.0. */
