@@ -36,6 +36,9 @@ import java.util.stream.Stream;
  *
  * <p>Two things are left out because etcd's result depends on more than the log: alarms, since a live NOSPACE alarm turns
  * its permission checks off, and users' ranges that end before they begin, where the shape of its interval tree decides.
+ *
+ * <p>A rare seed differs through a fault of etcd 3.5, which 3.6 does not have: its read buffer looks one slot past its end, and
+ * can find a deleted user there. The first different entry is then one that etcd applies for that user.
  */
 final class RandomAuth {
     /** Has the form of a bcrypt hash; nobody logs in with it. */
