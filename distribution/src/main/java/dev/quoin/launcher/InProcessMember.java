@@ -171,7 +171,8 @@ public final class InProcessMember implements AutoCloseable {
             throw new IllegalArgumentException(refusal.reason(), refusal);
         }
         framework.shareProperties(shared);
-        framework.require(installed -> MemberBundles.check(installed, plan.settings(), this::warn));
+        framework.require(
+                (installed, uninstalled) -> MemberBundles.check(installed, uninstalled, plan.settings(), this::warn));
         framework.beforeBundles(context -> {
             if (loggers != null) {
                 offer(Function.class.getName(), loggers, Map.of(HostLog.SERVICE_PROPERTY, true));

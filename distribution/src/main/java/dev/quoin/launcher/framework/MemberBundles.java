@@ -3,6 +3,7 @@ package dev.quoin.launcher.framework;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Settings;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -36,8 +37,13 @@ public final class MemberBundles {
 
     private MemberBundles() {}
 
-    /** Refuses bundles with which no member can run, and warns of flags that they ignore. */
-    public static void check(List<Bundle> bundles, Settings settings, Consumer<String> warnings) throws Refusal {
+    /**
+     * Refuses bundles with which no member can run, and warns of flags that they ignore.
+     *
+     * @param uninstalled the jars of the chosen features that {@code quoin bundle uninstall} has taken out
+     */
+    public static void check(List<Bundle> bundles, List<Path> uninstalled, Settings settings, Consumer<String> warnings)
+            throws Refusal {
         if (!has(bundles, "server")) {
             String proxies = has(bundles, "proxy")
                     ? ", or start a proxy: 'etcd grpc-proxy start', 'etcd gateway start' or 'etcd --proxy=on'"
@@ -58,9 +64,18 @@ public final class MemberBundles {
                     && isSet(settings, option.flag)
                     && !has(bundles, option.bundle)) {
                 warnings.accept("--" + option.flag + " has no effect: the bundle " + option.bundle
-                        + " is not installed; add the feature " + option.feature + WHERE);
+                        + " is not installed; " + remedy(option, uninstalled));
             }
         }
+    }
+
+    /** Choosing a feature does not bring back a bundle that was uninstalled. */
+    private static String remedy(Option option, List<Path> uninstalled) {
+        return uninstalled.stream()
+                .filter(jar -> String.valueOf(jar.getFileName()).startsWith(option.bundle + "-"))
+                .findFirst()
+                .map(jar -> "it was uninstalled, so run 'quoin bundle install' on " + jar.toAbsolutePath())
+                .orElse("add the feature " + option.feature + WHERE);
     }
 
     private static boolean isSet(Settings settings, String flag) {

@@ -87,6 +87,7 @@ public final class ServerFramework {
     private final CompletableFuture<String> retirement = new CompletableFuture<>();
     private final Serving serving = new Serving(failure::complete);
     private final StartOrder order = new StartOrder();
+    private final List<Path> uninstalled = new ArrayList<>();
     private final @Nullable String updatesDirectory;
     private final AddedBundles added;
     private final PluginAdvice advice;
@@ -95,11 +96,11 @@ public final class ServerFramework {
     private Runnable whenServing = () -> {};
     private Consumer<BundleContext> beforeBundles = context -> {};
     private Properties sharedProperties = System.getProperties();
-    private BundlesCheck check = bundles -> {};
+    private BundlesCheck check = (bundles, uninstalledJars) -> {};
 
     /** Looks at the installed bundles before any is started. */
     public interface BundlesCheck {
-        void check(List<Bundle> bundles) throws Refusal;
+        void check(List<Bundle> bundles, List<Path> uninstalledJars) throws Refusal;
     }
 
     private ServerFramework(
@@ -239,7 +240,7 @@ public final class ServerFramework {
             added.install(context, updates).forEach(bundle -> order.add(bundle, AddedBundles.START_LEVEL));
             updates.warnOfUnused();
             List<Bundle> installed = order.bundles();
-            check.check(installed);
+            check.check(installed, uninstalled);
             framework.start();
             // All at once costs a tenth less than one by one; a bundle that cannot be resolved fails when it is
             // started.
@@ -339,6 +340,7 @@ public final class ServerFramework {
         Path jar =
                 entry.url().startsWith("file:") ? Path.of(URI.create(entry.url())) : FeatureList.jar(home, entry.url());
         if (added.isUninstalled(jar)) {
+            uninstalled.add(jar);
             return Optional.empty();
         }
         Bundle bundle = updates.install(context, jar, classPath.locationOf(jar));

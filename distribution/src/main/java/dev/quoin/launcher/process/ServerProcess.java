@@ -97,8 +97,8 @@ public final class ServerProcess {
 
     /** Refuses to start unless the bundles make up a member. */
     public void requireMember(Settings settings) {
-        framework.require(
-                bundles -> MemberBundles.check(bundles, settings, warning -> log.write(LogLevel.WARN, warning)));
+        framework.require((bundles, uninstalled) ->
+                MemberBundles.check(bundles, uninstalled, settings, warning -> log.write(LogLevel.WARN, warning)));
     }
 
     public void start(List<BundleEntry> bundles, Map<String, Map<String, Object>> configurations) throws Refusal {

@@ -8,6 +8,7 @@ import dev.quoin.settings.flags.FlagTable;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ final class MemberBundlesTest {
         Settings settings = new Settings(FlagTable.load());
         Refusal refusal = catchThrowableOfType(
                 Refusal.class,
-                () -> MemberBundles.check(List.of(bundle("dev.quoin." + only)), settings, warning -> {}));
+                () -> MemberBundles.check(List.of(bundle("dev.quoin." + only)), List.of(), settings, warning -> {}));
         assertThat(refusal.reason()).contains(missing, remedy);
         assertThat(refusal.status()).isEqualTo(1);
     }
@@ -46,8 +47,14 @@ final class MemberBundlesTest {
                 (proxy, method, arguments) -> method.getName().equals("getHeaders")
                         ? FrameworkUtil.asDictionary(Map.of("Import-Package", "dev.quoin.api.backend"))
                         : "com.example.engine");
-        MemberBundles.check(List.of(bundle("dev.quoin.server"), engine), settings, warnings::add);
+        List<Bundle> bundles = List.of(bundle("dev.quoin.server"), engine);
+        MemberBundles.check(bundles, List.of(Path.of("v2-1.5.0.jar")), settings, warnings::add);
         assertThat(warnings).singleElement().asString().contains("--" + flag, "add the feature " + feature);
+
+        warnings.clear();
+        Path jar = Path.of(feature + "-1.5.0.jar").toAbsolutePath();
+        MemberBundles.check(bundles, List.of(jar), settings, warnings::add);
+        assertThat(warnings).singleElement().asString().endsWith("'quoin bundle install' on " + jar);
     }
 
     /** A bundle with a name and no headers. */

@@ -43,7 +43,9 @@ final class InstallTest {
             member.restart();
 
             assertThat(Members.script(member, "status").text()).containsPattern("backend +text");
-            assertThat(member.log()).contains("the installed bundle com.example.old does not start");
+            assertThat(member.log())
+                    .contains("the installed bundle com.example.old does not start")
+                    .containsPattern("--enable-v2 has no effect.*'quoin bundle install' on .*/system/dev/quoin/v2/");
             assertThat(member.quoin("bundles"))
                     .containsPattern(ENGINE + " +1.0.0 +running")
                     .containsPattern(CODEC + " +1.1.0 +running +yes")
