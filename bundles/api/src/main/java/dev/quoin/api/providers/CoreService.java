@@ -1,5 +1,6 @@
 package dev.quoin.api.providers;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -48,12 +49,17 @@ public enum CoreService {
      * @param manifest returns the value of a header, or null
      */
     public static boolean mayBeProvidedBy(Function<String, @Nullable String> manifest) {
-        String declared = String.valueOf(manifest.apply("Provide-Capability"));
-        String imported = String.valueOf(manifest.apply("Import-Package"));
+        List<String> declared = names(manifest.apply("Provide-Capability"));
+        List<String> imported = names(manifest.apply("Import-Package"));
         boolean declares = declared.contains("osgi.service") && manifest.apply("Bundle-Activator") == null;
         return Stream.of(values())
                 .anyMatch(service -> declared.contains(service.type)
                         || (!declares && imported.contains(service.type.substring(0, service.type.lastIndexOf('.')))));
+    }
+
+    /** Splits a header into whole names, because one package's name can begin with another's, as "authenticator" does with "auth". */
+    private static List<String> names(@Nullable String header) {
+        return header == null ? List.of() : List.of(header.split("[^\\w.]+", -1));
     }
 
     /** Returns the service's name for people, such as "WAL". */
