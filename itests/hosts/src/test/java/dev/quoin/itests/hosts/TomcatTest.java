@@ -83,12 +83,14 @@ final class TomcatTest {
         instance.add(home.resolve("conf"), "conf");
         instance.add(home.resolve("webapps/manager"), "webapps/manager");
         Files.createDirectories(base.resolve("temp"));
+        // No background processing: its thread waits for a stopping application with that one's class loader, and
+        // Tomcat calls it a leak.
         Files.writeString(base.resolve("conf/server.xml"), """
                 <Server port="-1">
                   <Listener className="org.apache.catalina.core.JreMemoryLeakPreventionListener"/>
                   <Service name="Catalina">
                     <Connector address="127.0.0.1" port="%d"/>
-                    <Engine name="Catalina" defaultHost="localhost">
+                    <Engine name="Catalina" defaultHost="localhost" backgroundProcessorDelay="-1">
                       <Realm className="org.apache.catalina.realm.MemoryRealm"/>
                       <Host name="localhost" appBase="webapps"/>
                     </Engine>
