@@ -92,10 +92,12 @@ final class ReleasedProjectsTest {
                 shell.run("mkdir home; tar xzf */target/*.tar.gz --strip-components=1 -C home");
                 try (Server member = Server.of(Server.Kind.QUOIN, project.resolve("data"))
                         .program(project.resolve("home/bin/etcd"))
-                        .flags(engineFlags(project))
                         .start()) {
                     member.awaitAnswer("/greeting", "Hello");
                     assertThat(member.print("put", "k", "v")).contains("OK");
+                }
+                if (Files.exists(project.resolve("lmdb"))) {
+                    switchToLmdb(project);
                 }
             }
             case "spring-boot" -> {
@@ -109,9 +111,17 @@ final class ReleasedProjectsTest {
         }
     }
 
-    /** Chooses the example's own engine, where {@link ReleasedBundlesTest} does not run it. */
-    private static String[] engineFlags(Path project) {
-        return Files.exists(project.resolve("lmdb")) ? new String[] {"--storage-backend=lmdb"} : new String[0];
+    /** The example's engine from 1.4.0 on, which {@link ReleasedBundlesTest} cannot build because it embeds a library. */
+    private static void switchToLmdb(Path project) throws IOException {
+        Path jar = ReleasedSources.files(project, "lmdb/target/[^/]+\\.jar").get(0);
+        try (Server member =
+                Server.of(Server.Kind.QUOIN, project.resolve("switched")).startReady()) {
+            member.print("put", "k", "v");
+            member.quoin("bundle", "install", jar.toString());
+            member.quoin("backend", "switch", "lmdb");
+            assertThat(member.quoin("status")).containsPattern("backend +lmdb");
+            assertThat(member.print("get", "k")).isEqualTo("k\nv\n");
+        }
     }
 
     /** The Spring example up to 1.1.0. */
