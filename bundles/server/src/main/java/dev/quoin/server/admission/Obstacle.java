@@ -22,10 +22,9 @@ enum Obstacle {
     NOT_REACHED("no other member connects to {0}"),
     UNUSABLE_URL("the other members could not use {0}; correct --initial-advertise-peer-urls"),
     URL_IN_USE("{0} still has this member's peer URL; start it elsewhere, or remove it"),
-    VOTERS_ABSENT(
-            "it is a learner, and cannot be promoted while {0} does not connect to it. Start that member, and check"
-                    + " that it can reach this member's --initial-advertise-peer-urls; if it is gone for good, remove it, or take"
-                    + " it out of --members"),
+    VOTERS_ABSENT(VoteRules.UNPROMOTED + " until it gets a connection from {0}. Start that member, and check"
+            + " that it can reach this member's --initial-advertise-peer-urls; if it is gone for good, remove it, or take"
+            + " it out of --members"),
     UNREACHABLE("{0} cannot reach this member at {1}"),
     UNKNOWN_ID("its ID is no member's"),
     NO_MAJORITY("a majority of the voters must run with a --members that lists this member's name and URL"),

@@ -16,6 +16,9 @@ import java.util.Optional;
 
 /** The part of the {@link Planner} that gives and takes votes. Each step follows from the current members and lists, so a crash loses nothing. */
 final class VoteRules {
+    /** The Spring Boot starter knows a learner that the voters may not reach by these words. */
+    static final String UNPROMOTED = "it is a learner, and waits for its promotion";
+
     private static final int LEARNERS_MAX = 31;
 
     private VoteRules() {}
@@ -26,7 +29,7 @@ final class VoteRules {
         int voters = own.voters().size();
         List<ClusterMember> absent = view.voters(
                 voter -> !view.link(voter).connected() || !view.link(voter).dialsIn());
-        String problem = view.has(Fact.WAS_READY) ? "" : "it is a learner, and waits for its promotion";
+        String problem = view.has(Fact.WAS_READY) ? "" : UNPROMOTED;
         Step step;
         if (view.mode() == Mode.LIST && isDenied(view, own)) {
             step = new Step.Serve();

@@ -235,6 +235,8 @@ class PlannerTest {
         addLearner();
         assertThat(obstacle(m4.next(m1.listing(1, 2, 3, 4), m2.listing(1, 2, 3, 4))))
                 .isEqualTo(Obstacle.VOTERS_ABSENT);
+        assertThat(m4.next(m1.listing(1, 2, 3, 4), m2.listing(1, 2, 3, 4)).problem())
+                .contains("waits for its promotion");
         assertThat(m4.with(Fact.WAS_READY).next(m1, m2)).isEqualTo(new Step.Serve());
     }
 
