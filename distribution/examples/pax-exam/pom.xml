@@ -13,7 +13,7 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>quoin-bom</artifactId>
-        <version>1.5.0</version>
+        <version>2.0.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

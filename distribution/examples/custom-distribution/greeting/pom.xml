@@ -13,7 +13,7 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
-      <version>1.5.0</version>
+      <version>2.0.0-SNAPSHOT</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

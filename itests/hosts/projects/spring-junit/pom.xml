@@ -11,7 +11,7 @@
   <artifactId>spring-junit</artifactId>
   <version>1.0.0</version>
   <properties>
-    <quoin.version>1.5.0</quoin.version>
+    <quoin.version>2.0.0-SNAPSHOT</quoin.version>
   </properties>
   <dependencies>
     <dependency>
