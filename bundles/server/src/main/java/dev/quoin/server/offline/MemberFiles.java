@@ -53,6 +53,14 @@ public final class MemberFiles {
         return !state.read().lostEntries().equals(LogPosition.START);
     }
 
+    /**
+     * Whether the WAL's entries after a store's index belong to the store's history. Beside a database that was fetched from another
+     * member, the log may be a deposed leader's until its commit index has reached that database.
+     */
+    public boolean logContinues(long applied, long commit) throws IOException {
+        return applied != state.read().rebuiltTo() || commit >= applied;
+    }
+
     /** For a directory that goes back to etcd. */
     public void deleteState() throws IOException {
         state.delete();

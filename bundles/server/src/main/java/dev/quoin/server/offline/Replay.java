@@ -13,7 +13,7 @@ import dev.quoin.server.apply.OfflineApplier;
 import dev.quoin.server.snapshot.ImageImport;
 import java.io.IOException;
 
-/** A copy of a snapshot, to which archived entries are applied. The methods are those of {@link OfflineApplier}. One thread. */
+/** A copy of a snapshot, to which entries of an archive or a WAL are applied. The methods are those of {@link OfflineApplier}. One thread. */
 public final class Replay implements AutoCloseable {
     private final OfflineApplier applier;
 

@@ -26,12 +26,6 @@ final class KeptData {
         assertThat(kept).hasSize(1);
         Path old = Files.createTempDirectory(member.data().getParent(), "old");
         Program.output("cp", "-a", kept.get(0), old.resolve("member"));
-        if (member.quoin("status").contains("memory")) {
-            try (Server alone = Server.of(Server.Kind.QUOIN, old)) {
-                alone.variable("QUOIN_FEATURES", "api-v3,storage-memory").flags("--force-new-cluster");
-                return alone.start().print("get", key, "--print-value-only").strip();
-            }
-        }
         try (Server restored = Server.of(Server.Kind.QUOIN, old.resolve("restored"))) {
             Output done = Etcdutl.run(
                     "snapshot", "restore", old.toString(), "--skip-hash-check", "--data-dir=" + restored.data());

@@ -1,5 +1,8 @@
 package dev.quoin.compat.files;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.quoin.itests.support.Program;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -54,6 +57,41 @@ class EtcdutlTest {
         try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, backup, backend, "--force-new-cluster")) {
             assertThat(quoin.etcdctl("get", "key").text()).isEqualTo("key\nvalue-11\n");
             assertThat(quoin.etcdctl("member", "list").text().lines()).hasSize(1);
+        }
+    }
+
+    /** The store is put back to what it was before the last writes, as a kill can leave it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"xodus", "memory"})
+    void aCopyOfAMemberHasTheWritesThatAreOnlyInItsLog(String engine) throws IOException {
+        Path data = directory.resolve("data");
+        Path store = data.resolve("member/snap");
+        Path early = directory.resolve("early");
+        String hash;
+        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, data, "--storage-backend=" + engine)) {
+            quoin.print("put", "early", "1");
+            quoin.stop();
+            Program.output("cp", "-a", store, early);
+            quoin.restart();
+            quoin.print("put", "late", "2");
+            quoin.print("user", "add", "ann:secret");
+            hash = quoin.print("endpoint", "hashkv").split(", ", -1)[1].strip();
+            quoin.stop();
+        }
+        new LocalDisk().delete(store);
+        Files.move(early, store);
+        assertThat(done("hashkv", data.toString())).startsWith(hash + ", 3, ");
+
+        Path wal = Files.move(data.resolve("member/wal"), directory.resolve("wal"));
+        Path restored = directory.resolve("restored");
+        String target = "--data-dir=" + restored;
+        assertThat(Etcdutl.run("snapshot", "restore", data.toString(), target, "--skip-hash-check"))
+                .matches(refused -> refused.status() == 1 && refused.text().contains("--source-wal-dir"));
+        done("snapshot", "restore", data.toString(), target, "--source-wal-dir=" + wal, "--skip-hash-check");
+        assertThat(restored.toFile().list()).containsExactly("member");
+        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, restored)) {
+            assertThat(quoin.print("get", "", "--prefix")).isEqualTo("early\n1\nlate\n2\n");
+            assertThat(quoin.print("user", "list")).isEqualTo("ann\n");
         }
     }
 

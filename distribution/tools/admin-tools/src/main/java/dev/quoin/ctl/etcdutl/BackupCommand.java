@@ -121,12 +121,8 @@ final class BackupCommand extends OfflineCommand {
         } else {
             database.clearMembers();
         }
-        // The commit index is not synced, so the database may be ahead of it.
-        long applied = Schema.number(database, StoreSchema.CONSISTENT_INDEX);
-        long base = StoppedMember.mark(start).index();
-        long commit = Math.max(
-                log.hardState().commit(),
-                Math.max(base, Math.min(applied, base + log.entries().size())));
+        // The commit index on disk is written late, and --force-new-cluster would discard acknowledged entries after it.
+        long commit = StoppedMember.mark(start).index() + log.entries().size();
         if (!withV3) {
             database.putMeta(StoreSchema.CONSISTENT_INDEX, Schema.number(commit));
             database.putMeta(StoreSchema.TERM, Schema.number(log.hardState().term()));

@@ -1,5 +1,7 @@
 package dev.quoin.ctl.etcdutl;
 
+import dev.quoin.api.wal.WalException;
+import java.util.Optional;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds, opens and replaces a member's database without its WAL. */
+/** Finds, opens and replaces a member's database. */
 final class Databases {
     private static final Path IN_DATA_DIRECTORY = Path.of(DataLayout.MEMBER, DataLayout.SNAP, DataLayout.ETCD_DATABASE);
 
@@ -29,31 +31,70 @@ final class Databases {
     }
 
     /**
-     * Opens a bbolt file or a data directory. In a directory of Quoin's, {@code member/snap/db} stands for the backend, so
-     * that scripts which name that file work. The result has a database.
+     * The member whose data directory a path is, or whose {@code member/snap/db}. In a directory of Quoin's, that name stands for the
+     * backend, so that scripts which name the file work.
+     */
+    static Optional<OfflineMember> memberAt(Path path, @Nullable Path walDirectory) {
+        Path absolute = path.toAbsolutePath().normalize();
+        if (Files.isDirectory(path)) {
+            return Optional.of(OfflineMember.at(path, walDirectory));
+        }
+        return absolute.endsWith(IN_DATA_DIRECTORY)
+                ? Optional.of(OfflineMember.at(absolute.resolve("../../..").normalize(), walDirectory))
+                : Optional.empty();
+    }
+
+    /**
+     * Opens a bbolt file, or a data directory with the writes in its WAL, for a command that only reports. Without a readable WAL it
+     * reports on the store alone, and says so. The result has a database.
      */
     static StoredState open(Path path, Consumer<String> warnings) throws IOException, CommandException {
-        Path absolute = path.toAbsolutePath().normalize();
-        boolean directory = Files.isDirectory(path);
-        OfflineMember member =
-                OfflineMember.at(directory ? path : absolute.resolve("../../..").normalize(), null);
-        if (!(directory || absolute.endsWith(IN_DATA_DIRECTORY)) || !isQuoin(member)) {
-            Path file = directory ? etcdFile(member) : path;
+        Optional<OfflineMember> member =
+                memberAt(path, null).filter(found -> Files.isDirectory(path) || isQuoin(found));
+        if (member.isEmpty()) {
+            return openWithoutLog(path);
+        }
+        String problem = "there is no WAL in " + member.get().walDirectory();
+        if (!member.get().walSegments().isEmpty()) {
+            try {
+                return new LatestData(member.get(), Databases::temporaryDirectory, warnings).open();
+            } catch (WalException e) {
+                problem = String.valueOf(e.getMessage());
+            }
+        }
+        StoredState state = openWithoutLog(path);
+        warnings.accept("Warning: the result may lack the member's last writes, because " + problem);
+        return state;
+    }
+
+    /** The JVM does not read {@code TMPDIR} by itself. */
+    private static Path temporaryDirectory() throws IOException {
+        String parent = System.getenv().getOrDefault("TMPDIR", "");
+        return Files.createTempDirectory(
+                Path.of(parent.isEmpty() ? System.getProperty("java.io.tmpdir") : parent), "quoin-replay-");
+    }
+
+    /** Opens a bbolt file, or the store of a data directory. The result has a database. */
+    static StoredState openWithoutLog(Path path) throws IOException, CommandException {
+        OfflineMember member = memberAt(path, null).orElseGet(() -> OfflineMember.at(path, null));
+        if (!isQuoin(member)) {
+            Path file = Files.isDirectory(path) ? etcdFile(member) : path;
             return StoredState.isCheckpoint(file.getFileName().toString())
                     ? StoredState.ofCheckpoint(member.images(), file)
                     : new StoredState(member.images().read(file), null);
         }
         CurrentCopy plan = StoredState.plan(member.keepingOwners().requireReadable(), false);
-        String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
-        Path checkpoint = plan.checkpoint();
-        if (plan.store() == null && checkpoint == null) {
-            throw new CommandException("the backend is in memory and has no checkpoint" + advice);
-        }
-        if (checkpoint != null) {
-            warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, "
-                    + checkpoint.getFileName() + advice);
+        if (plan.store() == null && plan.checkpoint() == null) {
+            throw new CommandException("the backend is in memory and has no checkpoint, so only the WAL holds the data;"
+                    + " start the member and use 'etcdctl snapshot save'");
         }
         return StoredState.of(member, plan);
+    }
+
+    static void warnOfUnknownBuckets(@Nullable BackendSnapshot database, Consumer<String> warnings) {
+        for (String bucket : unknownBuckets(database)) {
+            warnings.accept("Warning: the bucket \"" + bucket + "\" is not etcd's, and is left out");
+        }
     }
 
     /** Reads a file back before it replaces the data that it was written from. */

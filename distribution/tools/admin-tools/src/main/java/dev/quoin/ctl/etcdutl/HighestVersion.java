@@ -61,7 +61,7 @@ final class HighestVersion {
     }
 
     /** Up to 3.5: a raw v2 request. */
-    private static String v2Version(byte[] data) {
+    static String v2Version(byte[] data) {
         Request request = v2Request(data);
         return request.getPath().equals(VERSION_PATH) && request.getMethod().equals("PUT") ? request.getVal() : "";
     }

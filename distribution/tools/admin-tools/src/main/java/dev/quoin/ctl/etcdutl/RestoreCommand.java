@@ -1,5 +1,9 @@
 package dev.quoin.ctl.etcdutl;
 
+import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.api.wal.WalException;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.ctl.CommandException;
@@ -21,7 +25,13 @@ import picocli.CommandLine.Parameters;
             "Both Quoin and etcd can start on it. Keys, leases, users and roles are kept; the members are replaced."
         })
 final class RestoreCommand extends OfflineCommand {
-    @Parameters(paramLabel = "FILE", description = "The snapshot file to restore.")
+    /** More revisions than a cluster writes between a backup and its restore. It is a constant, so that all members get the same. */
+    private static final long DEFAULT_BUMP = 1_000_000_000;
+
+    /** In the new data directory, whose disk has room for the data. */
+    private static final String SCRATCH = DataLayout.MEMBER + ".replay";
+
+    @Parameters(paramLabel = "FILE", description = "The snapshot file to restore, or a stopped member's data directory.")
     private List<Path> files = new ArrayList<>();
 
     @Option(
@@ -32,6 +42,12 @@ final class RestoreCommand extends OfflineCommand {
 
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "A separate WAL directory; must not exist.")
     private String walDirectory = "";
+
+    @Option(
+            names = "--source-wal-dir",
+            paramLabel = "DIR",
+            description = "The WAL of the data directory that is restored, if its member ran with --wal-dir.")
+    private String sourceWalDirectory = "";
 
     @Option(names = "--name", description = "The member's name (default: ${DEFAULT-VALUE}).")
     private String name = "default";
@@ -63,8 +79,9 @@ final class RestoreCommand extends OfflineCommand {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "Raise the revision by N; needs --mark-compacted.")
-    private long bump;
+            description = "Raise the revision by N; needs --mark-compacted. With neither option, the revision is raised by "
+                    + DEFAULT_BUMP + " and marked as compacted. 0 keeps the revision and the history.")
+    private @Nullable Long bumpOption;
 
     @Option(
             names = "--mark-compacted",
@@ -72,7 +89,7 @@ final class RestoreCommand extends OfflineCommand {
             fallbackValue = "true",
             paramLabel = "BOOL",
             description = "Mark the revision set by --bump-revision as compacted, so that watchers and caches reload.")
-    private boolean markCompacted;
+    private @Nullable Boolean markCompacted;
 
     /** etcd's setting for bbolt's memory map, which is not used here. */
     @Option(names = "--initial-memory-map-size", hidden = true)
@@ -81,26 +98,25 @@ final class RestoreCommand extends OfflineCommand {
     @Override
     void run() throws IOException, CommandException {
         Path file = file(files);
-        if (bump < 0) {
-            throw new CommandException("--bump-revision must not be negative");
-        }
-        if (markCompacted != (bump > 0)) {
-            throw failure(BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
-        }
+        long bump = bump();
         NewCluster cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, token);
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = OfflineMember.at(data, optional(walDirectory));
         if (Files.isRegularFile(data)
-                || !List.of(NewDirectory.PART).containsAll(member.disk().list(data))) {
+                || !List.of(NewDirectory.PART, SCRATCH).containsAll(member.disk().list(data))) {
             throw new CommandException("data-dir \"" + data + "\" not empty or could not be read");
         }
         if (member.disk().exists(member.walDirectory())) {
             throw new CommandException("wal-dir \"" + walDirectory + "\" exists");
         }
-        try (StoredState state = Databases.open(file, err()::println)) {
+        long revision;
+        member.disk().delete(data.resolve(SCRATCH));
+        try (StoredState state = open(file, member)) {
             DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(member.images(), file);
             try {
-                RestoredDirectory.write(edit(state), cluster, member, digest, progress());
+                EditedDatabase database = edit(state, bump);
+                revision = Schema.latestRevision(database);
+                RestoredDirectory.write(database, cluster, member, digest, progress());
             } catch (IOException | CommandException | RuntimeException e) {
                 // A wrong digest explains any other failure, and is what etcd reports.
                 digest.await();
@@ -108,16 +124,85 @@ final class RestoreCommand extends OfflineCommand {
             }
         }
         cluster.describe().forEach(err()::println);
+        if (bumpOption == null && bump > 0) {
+            err().println("Raised the revision to " + revision + " and marked it as compacted, so that clients reload."
+                    + " If clients have used an earlier restore of this or a later snapshot, they have seen such"
+                    + " revisions: restore each member again with --bump-revision=" + 2 * DEFAULT_BUMP
+                    + " --mark-compacted, and add " + DEFAULT_BUMP + " for each further restore.");
+        }
         err().println("Restored " + file + " to " + data);
     }
 
-    private EditedDatabase edit(StoredState state) throws IOException, CommandException {
-        for (String bucket : Databases.unknownBuckets(state.database())) {
-            err().println("Warning: the bucket \"" + bucket + "\" is not etcd's, and is not restored");
+    private long bump() throws CommandException {
+        if (bumpOption == null && markCompacted == null) {
+            return DEFAULT_BUMP;
         }
+        long bump = Objects.requireNonNullElse(bumpOption, 0L);
+        if (bump < 0) {
+            throw new CommandException("--bump-revision must not be negative");
+        }
+        if (Objects.requireNonNullElse(markCompacted, false) != (bump > 0)) {
+            throw failure(BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
+        }
+        return bump;
+    }
+
+    /** A member's store is restored with the writes that are only in its WAL. */
+    private StoredState open(Path file, OfflineMember target) throws IOException, CommandException {
+        Path wal = optional(sourceWalDirectory);
+        OfflineMember source = Databases.memberAt(file, wal).orElse(null);
+        if (wal != null && (source == null || !Files.isDirectory(wal))) {
+            throw new CommandException("--source-wal-dir must be a directory, and FILE a member's data directory");
+        }
+        if (source == null || !skipHashCheck) {
+            return Databases.openWithoutLog(file);
+        }
+        boolean etcdsFile = !Files.isDirectory(file) && !Databases.isQuoin(source);
+        String withoutLog = "If the WAL is lost, give an empty directory as --source-wal-dir; the restore then lacks"
+                + " the writes that were only in the WAL";
+        if (source.walSegments().isEmpty()) {
+            if (wal == null && Databases.isQuoin(source)) {
+                throw new CommandException("no WAL found in " + source.walDirectory() + ", and the store may lack"
+                        + " acknowledged writes: give the member's --wal-dir as --source-wal-dir. " + withoutLog);
+            }
+            err().println("Warning: there is no WAL in " + source.walDirectory()
+                    + ", so the restore may lack the member's last writes");
+            return Databases.openWithoutLog(file);
+        }
+        Path scratch = target.dataDirectory().resolve(SCRATCH);
+        LatestData.Scratch create = () -> {
+            boolean existed = target.disk().exists(target.dataDirectory());
+            target.disk().createDirectories(scratch);
+            if (!existed) {
+                target.disk().syncDirectory(scratch.toAbsolutePath().resolve("../..").normalize());
+            }
+            return scratch;
+        };
+        LatestData latest = new LatestData(source, create, err()::println);
+        StoredState state;
+        try {
+            state = latest.open();
+        } catch (WalException e) {
+            throw new CommandException(e.getMessage() + ". " + withoutLog, e);
+        }
+        // The other members may be restored from copies of the file alone, and would then have other data.
+        if (etcdsFile && latest.addedRevisions() && hasSeveralMembers()) {
+            state.close();
+            throw new CommandException(file + " lacks writes that are in the WAL beside it. Copy all of "
+                    + source.dataDirectory() + " to each member, and restore that directory instead of the file");
+        }
+        return state;
+    }
+
+    private boolean hasSeveralMembers() throws CommandException {
+        return OfflineMember.newCluster(name, initialCluster, peerUrls, token).bootstrapEntries().size() > 1;
+    }
+
+    private EditedDatabase edit(StoredState state, long bump) throws IOException, CommandException {
+        Databases.warnOfUnknownBuckets(state.database(), err()::println);
         EditedDatabase database = new EditedDatabase(state.database());
         if (bump > 0) {
-            bumpRevision(database);
+            bumpRevision(database, bump);
         }
         if (level() >= 5 || Schema.number(database, StoreSchema.TERM) != 0) {
             database.putMeta(StoreSchema.TERM, Schema.number(1));
@@ -125,7 +210,7 @@ final class RestoreCommand extends OfflineCommand {
         return database;
     }
 
-    private void bumpRevision(EditedDatabase database) throws IOException, CommandException {
+    private static void bumpRevision(EditedDatabase database, long bump) throws IOException, CommandException {
         long latest = Schema.latestRevision(database);
         if (bump > Schema.REVISION_MAX - latest) {
             throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX

@@ -68,6 +68,11 @@ final class WriteBack {
         if (!Databases.isQuoin(member)) {
             return finishEarlierRun();
         }
+        if (!fence.isEmpty()) {
+            throw new CommandException("this member is fenced (" + fence + "), and etcd would serve its wrong data;"
+                    + " nothing was changed. Run 'etcdutl rebuild' first, or add etcd as a new member with an empty"
+                    + " directory. If no other member has the data, use 'etcdutl snapshot restore' on this directory");
+        }
         if (member.hasLostEntries()) {
             throw new CommandException("this member has lost acknowledged entries, and etcd would vote without"
                     + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
@@ -92,9 +97,7 @@ final class WriteBack {
             disk.delete(snap.resolve(BACKEND).resolve(MARKER));
             disk.syncDirectory(snap.resolve(BACKEND));
             removeLeftovers();
-            return fence.isEmpty()
-                    ? done
-                    : done + " Warning: this member is fenced (" + fence + "), and etcd will serve its data.";
+            return done;
         }
     }
 

@@ -118,6 +118,18 @@ public final class OfflineMember {
         return walDirectory;
     }
 
+    /** The files of the WAL, oldest first; empty if there is none. */
+    public List<Path> walSegments() throws IOException {
+        return WalHeader.segments(disk, walDirectory).stream()
+                .map(walDirectory::resolve)
+                .toList();
+    }
+
+    /** See {@link MemberFiles#logContinues}. */
+    public boolean logContinues(long applied, long commit) throws IOException {
+        return files().logContinues(applied, commit);
+    }
+
     public Disk disk() {
         return disk;
     }

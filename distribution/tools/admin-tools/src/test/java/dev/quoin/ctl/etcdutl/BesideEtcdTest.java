@@ -1,5 +1,7 @@
 package dev.quoin.ctl.etcdutl;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.StandardCopyOption;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -115,6 +117,39 @@ class BesideEtcdTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--name=default, 1000000009, 1000000009",
+        "--bump-revision=0, 9, 5",
+        "--mark-compacted=false, 9, 5",
+        "--bump-revision=7 --mark-compacted, 16, 16"
+    })
+    void raisesTheRevisionUnlessAnOptionSaysOtherwise(String options, long revision, long compacted) {
+        done("snapshot restore " + options + " --data-dir=" + directory + " " + snapshot);
+        assertThat(done("hashkv " + directory)).endsWith(", " + revision + ", " + compacted + "\n");
+    }
+
+    @Test
+    void restoresTheWritesThatAreOnlyInEtcdsLog() throws IOException {
+        Path source = directory.resolve("source");
+        Path file = source.resolve("member/snap/db");
+        Path early = directory.resolve("early.db");
+        try (Server etcd = start(source)) {
+            ctl(etcd, "put early 1");
+            ctl(etcd, "snapshot save " + early);
+            ctl(etcd, "put late 2");
+        }
+        Files.copy(early, file, StandardCopyOption.REPLACE_EXISTING);
+        String restore = "snapshot restore --skip-hash-check=true " + file + " --data-dir=" + directory;
+        assertThat(utl(restore + "/two --initial-cluster=default=http://localhost:2380,b=" + PEER)
+                        .text())
+                .contains("lacks writes that are in the WAL");
+        done(restore + "/one");
+        try (Server etcd = start(directory.resolve("one"))) {
+            assertThat(ctl(etcd, "get a z")).isEqualTo("early\n1\nlate\n2\n");
+        }
+    }
+
     @Test
     void refusesADamagedOrUnhashedSnapshotAndLeavesNothing() throws IOException {
         byte[] bytes = Files.readAllBytes(snapshot);
@@ -146,7 +181,7 @@ class BesideEtcdTest {
                 assertThat(e).hasStackTraceContaining("injected fault");
             }
             if (!Files.exists(target.resolve("member"))) {
-                done("snapshot restore --data-dir=" + target + " " + snapshot);
+                done("snapshot restore --bump-revision=0 --data-dir=" + target + " " + snapshot);
             }
             assertThat(done("hashkv " + target)).startsWith(HASHES.get(0));
             assertThat(OfflineMember.at(target, null).identity()).isPresent();
@@ -161,7 +196,7 @@ class BesideEtcdTest {
     @Test
     void aDefragmentationThatDiesAnywhereKeepsTheData() throws Exception {
         Path target = directory.resolve("data");
-        done("snapshot restore --data-dir=" + target + " " + snapshot);
+        done("snapshot restore --bump-revision=0 --data-dir=" + target + " " + snapshot);
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = FaultyDisk.failingFrom(new LocalDisk(), operation);
             try {
@@ -192,7 +227,7 @@ class BesideEtcdTest {
     void migrateSetsAndClearsTheStorageVersion() throws IOException {
         Path target = directory.resolve("data");
         Map<String, String> recent = Map.of("QUOIN_ETCDCTL_LEVEL", "3.6");
-        done("snapshot restore --data-dir=" + target + " " + snapshot);
+        done("snapshot restore --bump-revision=0 --data-dir=" + target + " " + snapshot);
         String migrate = "migrate --data-dir=" + target + " --target-version=";
         done(migrate + "3.6");
         assertThat(utl(recent, "snapshot status " + target).text())

@@ -52,7 +52,8 @@ final class SnapshotCommands {
                         "skip-hash-check",
                         "Do not verify the snapshot's hash; required for a file copied from a data directory."),
                 Option.value(
-                        "bump-revision", "0", "Add this number to the snapshot's revision; requires --mark-compacted."),
+                        "bump-revision", "1000000000", "Add this number to the snapshot's revision; if given, it requires --mark-compacted. 0 keeps the revision."),
+                Option.value("source-wal-dir", "", "The WAL of the data directory that is restored, if it is elsewhere."),
                 Option.flag("mark-compacted", "Mark the revision set by --bump-revision as compacted."),
                 Option.value("initial-memory-map-size", "0", "Ignored: it tunes etcd's database."));
         List<Option> migrate = List.of(
