@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * error for the first permission that is lacking.
  */
 public final class Access {
+    private static final String ARCHIVER = "quoin-archiver";
+
+    /** As both ends of a range, it means all keys. */
+    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
     /** Which parts of a transaction are checked. */
     enum Scope {
         /** Everything: before every request, and when entries are applied at cluster version 3.7. */
@@ -61,6 +66,18 @@ public final class Access {
         authenticated();
         if (!root) {
             throw new MemberException(roles == null ? EtcdError.USER_NOT_FOUND : EtcdError.PERMISSION_DENIED);
+        }
+    }
+
+    /**
+     * A backup has the password hashes besides all keys. So permission to read those is not enough, and neither is a role that only
+     * happens to have the name.
+     */
+    public void backUp() throws MemberException {
+        if (!root && roles != null && roles.contains(ARCHIVER)) {
+            read(ALL, ALL);
+        } else {
+            root();
         }
     }
 

@@ -14,6 +14,9 @@ public interface Requirement {
     /** Needs the root role. */
     Requirement ROOT = Access::root;
 
+    /** Needs the root role, or the role {@code quoin-archiver} and permission to read all keys. */
+    Requirement BACKUP = Access::backUp;
+
     /** Throws etcd's error if the caller lacks the permission. */
     void check(Access access) throws MemberException;
 }

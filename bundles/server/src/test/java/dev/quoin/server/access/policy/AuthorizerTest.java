@@ -157,6 +157,28 @@ class AuthorizerTest {
     }
 
     @Test
+    void aBackupNeedsTheArchiversRoleAndAllKeys() throws Exception {
+        withReader((state, store, authorizer) -> {
+            Caller reader = new Caller("", "reader");
+            String denied = EtcdError.PERMISSION_DENIED.text();
+            apply(state, store, "auth_role_add { name: 'quoin-archiver' }");
+            apply(state, store, "auth_user_grant_role { user: 'reader' role: 'quoin-archiver' }");
+            assertThat(authorizer.refusal(store.state(), reader, Requirement.BACKUP))
+                    .hasMessage(denied);
+            apply(state, store, "auth_role_grant_permission { name: 'reads' perm { key: '\\0' range_end: '\\0' } }");
+            assertThat(authorizer.refusal(store.state(), reader, Requirement.BACKUP))
+                    .isNull();
+            assertThat(authorizer.refusal(store.state(), reader, Requirement.ROOT))
+                    .hasMessage(denied);
+            apply(state, store, "auth_user_revoke_role { name: 'reader' role: 'quoin-archiver' }");
+            assertThat(authorizer.refusal(store.state(), reader, Requirement.BACKUP))
+                    .hasMessage(denied);
+            assertThat(authorizer.refusal(store.state(), new Caller("", "root"), Requirement.BACKUP))
+                    .isNull();
+        });
+    }
+
+    @Test
     void onlyRootReadsOtherUsersAndTheirRoles() throws Exception {
         withReader((state, store, authorizer) -> {
             for (String name : List.of("root", "reader")) {
