@@ -17,6 +17,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -120,22 +121,38 @@ final class ArchiveScenarioTest extends BackupFixture {
         cluster.awaitSteady(1);
         assertThat(cluster.etcdctl("get", "k0", "--print-value-only").strip()).isEqualTo(Integer.toString(SEGMENTS));
 
+        addLastBase(folder, revision);
         String policy = "backupPolicy: {continuous: true, retentionInSecond: 1}";
         create("EtcdBackup", "large", endpoints(cluster), policy, "storageType: Volume", path);
         String id = cluster.status().clusterIDs().get(1);
         awaitStatus("etcdbackup/large", "set spec.backupPolicy.acceptCluster to " + id);
         patch("etcdbackup/large", "{\"backupPolicy\":{\"acceptCluster\":\"" + id + "\"}}");
         awaitStatus("etcdbackup/large", "\"timeline\":2", "\"succeeded\":true");
-        eventually("the expiry of the first timeline").until(() -> {
+        eventually("the expiry of the first timeline's segments").until(() -> {
             try (Stream<Path> files = Files.list(folder)) {
                 return files.flatMap(
                                 file -> ArchiveFile.parse(file.getFileName().toString()).stream())
-                        .noneMatch(file -> file.timeline() == 1);
+                        .noneMatch(file -> file.timeline() == 1 && file.kind() == ArchiveFile.Kind.LOG);
             }
         });
         assertThat(operatorContainer()).as("the operator was not restarted").isEqualTo(operator);
         kubectl("delete", "etcdbackup/large");
         cluster.delete();
+    }
+
+    /** The segments after an ended timeline's last base never expire, so this puts a base after them. Only its checksum is read. */
+    private static void addLastBase(Path folder, long revision) throws IOException {
+        try (DirectoryStream<Path> bases = Files.newDirectoryStream(folder, "base-*")) {
+            Path first = bases.iterator().next();
+            long index = ArchiveFile.parse(first.getFileName().toString())
+                            .orElseThrow()
+                            .last()
+                    + SEGMENTS;
+            Files.copy(
+                    first,
+                    folder.resolve(
+                            new ArchiveFile(ArchiveFile.Kind.BASE, index, index, revision, SEGMENTS, "").name()));
+        }
     }
 
     /** Makes the snapshot in the folder the base of another cluster's archive, with one put in each segment. Returns its revision. */

@@ -79,7 +79,13 @@ class ArchiveCommandsTest {
         assertThat(run("get", "/secret", "--from=" + archive.directory(), "--latest", secret)
                         .text())
                 .contains("pear");
-        Output refused = archive.run("verify");
+        assertThat(run("verify", "--from=" + archive.directory()).text())
+                .contains("files are intact", "Not checked without --private-key: whether a restore succeeds")
+                .doesNotContain("Error");
+        assertThat(run("verify", "--from=" + archive.directory(), secret).text())
+                .contains("matches the cluster's")
+                .doesNotContain("Not checked");
+        Output refused = archive.run("get", "/secret", "--latest");
         assertThat(refused.text()).contains("needs the private key", "none was given");
         assertThat(refused.status()).isEqualTo(1);
     }

@@ -12,7 +12,7 @@ abstract class DecryptingCommand extends ReadOnlyCommand {
     @Option(
             names = "--private-key",
             paramLabel = "FILE",
-            description = "Private key file from 'archive keygen'; required if the archive is encrypted.")
+            description = "Private key file from 'archive keygen'; required to read an encrypted archive.")
     private @Nullable Path privateKey;
 
     final PrivateKeys keys() throws IOException {

@@ -49,7 +49,7 @@ final class ExpireCommand extends ReadingCommand {
             names = "--drop-timeline",
             paramLabel = "N",
             description = "Delete all of this ended timeline instead. Nothing else deletes the last state of a"
-                    + " timeline after which the cluster was empty or behind.")
+                    + " timeline after which the cluster was restored, forced or created again.")
     private @Nullable Integer dropTimeline;
 
     @Option(names = "--dry-run", description = "List the files that would be deleted, without deleting them.")

@@ -63,7 +63,7 @@ abstract class ReadOnlyCommand extends ReadingCommand {
         Target target = point.target().in(timeline.number);
         if (target.kind() == Target.Kind.TIME) {
             noteTime("--time", target.value());
-            // The archive would look like that of a cluster that has been idle since.
+            // The versions as of one time have no later write.
             if (asOf != null && target.value() > asOf) {
                 throw new ParameterException(
                         spec.commandLine(), "--time is after " + AS_OF + "; use --latest, or an earlier time");

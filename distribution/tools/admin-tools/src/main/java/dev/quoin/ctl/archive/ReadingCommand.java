@@ -67,7 +67,7 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
     }
 
     final void noteHeld(int timeline) {
-        note("The cluster was empty or behind after timeline " + timeline
+        note("The cluster was restored, forced or created again after timeline " + timeline
                 + ", whose last state is kept until 'quoin archive expire --drop-timeline=" + timeline + "'");
     }
 

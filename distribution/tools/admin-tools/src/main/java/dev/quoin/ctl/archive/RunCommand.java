@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
             "Backs up a cluster continuously to a directory or a bucket, with a lag of a few"
                     + " seconds, until it is stopped.",
             "The members must have the archive feature. If authentication is enabled, --user must"
-                    + " have the root role."
+                    + " have the role quoin-archiver, and permission to read all keys."
         },
         mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
@@ -80,8 +80,9 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--accept-cluster",
             paramLabel = "ID",
-            description = "Allow the restored cluster with this cluster ID to continue the archive. Its history"
-                    + " is stored as a new timeline.")
+            description =
+                    "Allow the restored cluster with this cluster ID to continue the archive. Its history"
+                            + " is stored as a new timeline. An archiver that runs during the restore usually needs no such option.")
     private String acceptedCluster = "0";
 
     @Option(

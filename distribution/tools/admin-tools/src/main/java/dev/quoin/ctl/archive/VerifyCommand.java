@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Checks every file of an archive, restores the newest data as a test, and compares it"
                     + " with a hash recorded from the cluster.",
+            "Without --private-key, it checks an encrypted archive for damaged, missing and swapped files.",
             "It needs free space for two copies of the database in TMPDIR."
         },
         mixinStandardHelpOptions = true)
@@ -60,7 +61,9 @@ final class VerifyCommand extends DecryptingCommand {
             }
         }
         List<String> lines = new ArrayList<>();
-        Map<String, Object> fields = new HashMap<>(Map.of("problems", problems));
+        Map<String, Object> fields = new HashMap<>(Map.of(
+                "problems", problems, "files", result.files(), "gaps", result.gaps(), "unchecked", result.unchecked()));
+        lines.add(result.files() + " files are intact");
         Point restored = result.restored();
         if (restored != null) {
             lines.add("Restored " + restored);
@@ -71,6 +74,8 @@ final class VerifyCommand extends DecryptingCommand {
             lines.add("The hash at revision " + hash.revision() + " matches the cluster's: " + hash.value());
             fields.putAll(Map.of("hash", hash.value(), "hashRevision", hash.revision()));
         }
+        result.gaps().forEach(gap -> lines.add("Gap: " + gap));
+        result.unchecked().forEach(what -> lines.add("Not checked without --private-key: " + what));
         problems.forEach(problem -> lines.add("Error: " + problem));
         print(String.join("\n", lines), fields);
         if (!result.problems().isEmpty()) {

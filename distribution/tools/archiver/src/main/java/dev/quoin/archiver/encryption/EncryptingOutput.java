@@ -4,12 +4,13 @@ import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
 import com.google.common.primitives.Ints;
 import com.google.crypto.tink.StreamingAead;
+import dev.quoin.archiver.store.Checksums;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.GeneralSecurityException;
 
-/** Writes an encrypted file: the length of its encrypted key, that key, the ciphertext, and their SHA-256. */
+/** Writes an encrypted file: the length of its encrypted key, that key, the ciphertext, and a checksum of those and its name. */
 final class EncryptingOutput extends OutputStream {
     private static final int PIECE_BYTES = 1 << 16;
 
@@ -20,11 +21,13 @@ final class EncryptingOutput extends OutputStream {
 
     private final HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), produced);
     private final OutputStream cipher;
+    private final byte[] name;
     private boolean closed;
 
     EncryptingOutput(byte[] encryptedKey, StreamingAead key, byte[] name, OutputStream target)
             throws IOException, GeneralSecurityException {
         this.target = target;
+        this.name = name;
         hashed.write(Ints.toByteArray(encryptedKey.length));
         hashed.write(encryptedKey);
         cipher = key.newEncryptingStream(hashed, name);
@@ -51,7 +54,7 @@ final class EncryptingOutput extends OutputStream {
             try (target) {
                 cipher.close();
                 produced.writeTo(target);
-                target.write(hashed.hash().asBytes());
+                target.write(Checksums.withName(hashed.hash().asBytes(), name));
             }
         }
     }

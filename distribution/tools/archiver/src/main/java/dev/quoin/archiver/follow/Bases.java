@@ -5,10 +5,13 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.quoin.api.env.Clock;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Checksums;
 import dev.quoin.archiver.store.Position;
 import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.Timeline;
 import dev.quoin.client.Client;
+import dev.quoin.rpc.archive.LogPoint;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -59,10 +62,11 @@ final class Bases implements AutoCloseable {
 
     private boolean encryptionTried;
 
-    /** The running download is of use only if its base is not after this entry. */
+    /** If the running download is of a base after this entry, the log must prove to have that base. -1 if none is of use. */
     private long limit;
 
-    private record Download(Path file, ArchiveFile base) {}
+    /** @param witness an entry of the base's history, at the base or after it */
+    private record Download(Path file, ArchiveFile base, LogPoint witness) {}
 
     /** @param thread runs one task at a time; {@link #close} shuts it down */
     Bases(
@@ -101,13 +105,25 @@ final class Bases implements AutoCloseable {
         requested = true;
     }
 
-    /** Drops the base that is being downloaded if it turns out to be after an entry. */
+    /** Drops the base that is being downloaded if it is after an entry, unless the log still leads to it. With -1 it drops any. */
     void discardAfter(long index) {
         limit = Math.min(limit, index);
     }
 
-    /** Goes on from a base of an earlier run, unless it turns out to be damaged. */
-    void resume(ArchiveFile base) {
+    /** Goes on from the newest base of an earlier run, if it has the key, and the log leads from it to an entry. */
+    void resume(Catalog catalog, long end, String keyId) {
+        for (Catalog.Span span : catalog.spans()) {
+            ArchiveFile base = span.bases().get(span.bases().size() - 1);
+            if (span.end().index() == end && base.key().equals(keyId)) {
+                resume(base);
+            } else if (span.damaged()) {
+                log.accept(span.hole());
+            }
+        }
+    }
+
+    /** The base is given up if it turns out to be damaged. */
+    private void resume(ArchiveFile base) {
         newest(base);
         intact = thread.submit(() -> {
             try (ArchiveStore store = destination.open()) {
@@ -135,7 +151,11 @@ final class Bases implements AutoCloseable {
                     call.cancel(new IOException("the member has stopped answering"));
                 }
                 if (download.isDone()) {
-                    endDownload(download.get(), owner, received, uptime);
+                    Download done = download.get();
+                    if (done.base().last() > limit && limit >= 0 && hasEntry(member, proven, done.witness())) {
+                        limit = Long.MAX_VALUE;
+                    }
+                    endDownload(done, owner, received, uptime);
                 }
             } else if (waiting == null && due(received, uptime) && retry.due()) {
                 requested = false;
@@ -201,8 +221,23 @@ final class Bases implements AutoCloseable {
         }
     }
 
+    /** Two logs with the same request at an index are equal up to it. An entry without a request proves nothing. */
+    private static boolean hasEntry(Client member, MemberTerm proven, LogPoint entry) throws IOException {
+        ReadLogResponse response = LogSource.readIds(
+                member,
+                ReadLogRequest.newBuilder()
+                        .setAfter(LogPoint.newBuilder().setIndex(entry.getIndex() - 1))
+                        .build());
+        return entry.getRequestId() != 0
+                && MemberTerm.of(response).equals(proven)
+                && new Timeline.Request(entry.getIndex(), entry.getRequestId())
+                        .equals(Continuity.last(response.getBatch(), entry.getIndex(), null));
+    }
+
     private void endDownload(Download done, Owner owner, long received, long uptime) throws IOException {
         if (done.base().last() > limit) {
+            log.accept("discarding the base snapshot of " + done.base().end()
+                    + ": the cluster's log is no longer known to lead to it; taking another");
             Files.deleteIfExists(done.file());
             download = null;
             requested = true;
@@ -245,10 +280,10 @@ final class Bases implements AutoCloseable {
             Iterator<SnapshotResponse> pieces = MaintenanceGrpc.newBlockingStub(member.channel())
                     .withDeadlineAfter(DOWNLOAD_HOURS_MAX, TimeUnit.HOURS)
                     .snapshot(SnapshotRequest.getDefaultInstance());
-            long time;
+            ReadLogResponse position;
             try (OutputStream out = Files.newOutputStream(file)) {
                 pieces.next().getBlob().writeTo(out);
-                time = now(member, proven, owner.clusterId());
+                position = position(member, proven, owner.clusterId());
                 long reportedAt = clock.nanos();
                 while (pieces.hasNext()) {
                     pieceAt = clock.nanos();
@@ -261,7 +296,12 @@ final class Bases implements AutoCloseable {
                     }
                 }
             }
-            return new Download(file, Snapshots.describe(file, time, owner.archive()));
+            // By the member's clock, as the times of entries are.
+            long time = position.getCompleteUntil() + 1;
+            return new Download(
+                    file,
+                    Snapshots.describe(file, time, owner.archive()),
+                    position.getBatch().getLast());
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(file);
             throw e;
@@ -270,15 +310,14 @@ final class Bases implements AutoCloseable {
         }
     }
 
-    /** By the member's clock, as the times of entries are. */
-    private static long now(Client member, MemberTerm proven, long clusterId) throws IOException {
+    private static ReadLogResponse position(Client member, MemberTerm proven, long clusterId) throws IOException {
         ReadLogResponse position = LogSource.read(member, ReadLogRequest.getDefaultInstance());
         if (position.getHeader().getClusterId() != clusterId
                 || !MemberTerm.of(position).equals(proven)
                 || position.getCompleteUntil() == 0) {
             throw new IOException("another member answered, or the leader changed, during the request");
         }
-        return position.getCompleteUntil() + 1;
+        return position;
     }
 
     private void upload(Upload base) throws IOException {

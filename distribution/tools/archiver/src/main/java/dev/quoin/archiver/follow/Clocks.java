@@ -2,6 +2,7 @@ package dev.quoin.archiver.follow;
 
 import dev.quoin.api.env.Clock;
 import dev.quoin.archiver.store.ClockError;
+import dev.quoin.archiver.store.Point;
 import dev.quoin.rpc.archive.LogEntry;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import java.util.ArrayList;
@@ -140,6 +141,15 @@ final class Clocks {
                 + ClockError.describe(lastEntry - time));
         end(new ClockError(caughtUp == 0 ? time : Math.min(caughtUp, time), lastEntry, time - lastEntry));
         return true;
+    }
+
+    /** Records that entries with times up to the end of a period may have been committed at any moment of it. */
+    void appliedLate(long from, long until) {
+        if (!ended.removeIf(error -> error.from() == from && error.until() <= until)) {
+            log.accept("the times of the entries since " + Point.format(from)
+                    + " may be too late, so those moments can be restored only by revision");
+        }
+        end(new ClockError(from, until, until - from));
     }
 
     private String describeOffset() {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * snapshot. In that case both timelines have the last write.
  *
  * <p>Logs cannot be compared across a gap. So a cluster that was restored or forced during a gap stays in the same
- * timeline, unless its index, term or revision has gone back. No restore joins the two sides of a gap.
+ * timeline, unless its index, term or revision has gone back, or its revision was bumped. No restore joins the two sides of a gap.
  */
 final class Continuity {
 
@@ -72,13 +72,16 @@ final class Continuity {
     }
 
     /**
-     * Returns whether a log that does not continue an archive may have begun before the archive's last revision, and caught up since.
-     * An entry adds at most one revision, so the log began at {@code revision - index} or later. A restored cluster that is exactly at
-     * the archive's revision is taken to have its state.
+     * Returns whether the log of the cluster that has just answered began above a revision. An entry adds at most one revision, so it
+     * began at {@code revision - index} or later. A cluster that began above 0 was restored from a snapshot.
      */
-    static boolean mayHaveBegunBefore(long archivedRevision, long revision, long index) {
-        boolean restoredExactly = revision > index && revision == archivedRevision;
-        return !restoredExactly && revision - index < archivedRevision;
+    static boolean beganAbove(long revision, LogSource source, ReadLogResponse response) throws IOException {
+        // Under load the header of a response is ahead of its index, so the index is taken from a later one.
+        ReadLogResponse later = source.position();
+        if (later.getHeader().getClusterId() != response.getHeader().getClusterId()) {
+            throw new IOException("another cluster answered during the request");
+        }
+        return response.getHeader().getRevision() - later.getAppliedIndex() > revision;
     }
 
     /** The last request up to the entry that the current member has just named; null if the member no longer has it. */

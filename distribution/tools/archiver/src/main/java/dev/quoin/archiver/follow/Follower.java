@@ -12,7 +12,6 @@ import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Position;
-import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.rpc.archive.LogPoint;
 import dev.quoin.rpc.archive.ReadLogRequest;
@@ -56,6 +55,7 @@ final class Follower {
     private final long retention;
     private Owner owner;
     private Hashes hashes;
+    private LateEntries late;
     private SegmentWriter segments;
 
     /** The stored log has no hole after this entry. */
@@ -99,6 +99,7 @@ final class Follower {
         long uptime = catalog.uptime();
         manifest.countUptime(() -> uptime + TimeUnit.NANOSECONDS.toMillis(clock.nanos() - began));
         clocks = new Clocks(clock, found.clockErrors(), timeline.completeUntil(), log);
+        late = new LateEntries(source, clocks, timeline.term());
         retention = settings.retentionMillis(found);
         readAt = began;
         flushedAt = began - UNMERGED_FLUSH_NANOS;
@@ -134,22 +135,11 @@ final class Follower {
             log.accept(String.valueOf(e.getMessage()));
             return;
         }
-        for (Catalog.Span span : catalog.spans()) {
-            ArchiveFile base = span.bases().get(span.bases().size() - 1);
-            if (span.end().index() == start && base.key().equals(owner.keyId())) {
-                bases.resume(base);
-            } else if (span.damaged()) {
-                log.accept(span.hole());
-            }
-        }
+        bases.resume(catalog, start, owner.keyId());
     }
 
     private static long clusterOf(ReadLogResponse response) {
         return response.getHeader().getClusterId();
-    }
-
-    private void requireCluster(ReadLogResponse response) throws RefusedException {
-        Opening.requireCluster(owner.clusterId(), response, source, settings);
     }
 
     /** Returns whether there is more to read at once. */
@@ -165,12 +155,12 @@ final class Follower {
         boolean hashed = hashes.answered();
         long sent = clock.nanos();
         ReadLogResponse response = read();
-        requireCluster(response);
+        Opening.requireSuccessor(owner.clusterId(), response, source, settings);
         if (response.getCompleteUntil() > 0 && clocks.observe(source.endpoint(), response.getCompleteUntil(), sent)) {
             // A replay up to a time stops at the first later entry, so the times from here on need a base of their own.
             bases.request();
         }
-        if (!continues(response)) {
+        if (!continues(response) || !late.accept(response, received.getTerm(), receivedUntil)) {
             return true;
         }
         if (!source.endpoint().equals(endpoint)) {
@@ -241,12 +231,13 @@ final class Follower {
         String differs = "the log of " + source.endpoint() + " does not continue entry " + received.getIndex()
                 + ": the cluster was forced, restored or created again";
         if (clusterOf(response) != owner.clusterId()) {
-            beginTimeline("the cluster's ID has changed to " + Long.toHexString(clusterOf(response)));
+            beginTimeline("the cluster's ID has changed to " + Long.toHexString(clusterOf(response)), true);
             return false;
         }
         if (response.getState() == ReadLogResponse.State.DIVERGED
-                || response.getHeader().getRevision() < segments.receivedRevision()) {
-            beginTimeline(differs);
+                || response.getHeader().getRevision() < segments.receivedRevision()
+                || wasBumped(response)) {
+            beginTimeline(differs, true);
             return false;
         }
         if (response.getState() != ReadLogResponse.State.CONTINUES) {
@@ -257,11 +248,11 @@ final class Follower {
         if (!member.equals(proven) || clock.nanos() - readAt >= PAUSE_NANOS) {
             Continuity.Proof proof = Continuity.prove(source, lastRequest, received.getIndex());
             if (proof.verdict() == Continuity.Verdict.DIFFERS) {
-                beginTimeline(differs);
+                beginTimeline(differs, true);
                 return false;
             }
             if (proof.verdict() == Continuity.Verdict.UNKNOWN && !member.equals(proven)) {
-                beginTimeline(Timeline.UNPROVEN + received.getIndex());
+                beginTimeline(Timeline.UNPROVEN + received.getIndex(), false);
                 return false;
             }
             if (proof.member() != null && !proof.member().equals(proven)) {
@@ -271,6 +262,14 @@ final class Follower {
         }
         readAt = clock.nanos();
         return member.equals(proven);
+    }
+
+    /** Notices a restore with a bumped revision also if the member no longer has the entries to compare. */
+    private boolean wasBumped(ReadLogResponse response) throws IOException {
+        long archived = segments.receivedRevision();
+        return archived > 0
+                && response.getHeader().getRevision() - response.getAppliedIndex() > archived
+                && Continuity.beganAbove(archived, source, response);
     }
 
     /** A base or hash that is ahead of {@link #received} may hold entries that the next member's log does not. */
@@ -315,26 +314,22 @@ final class Follower {
         flush(false);
     }
 
-    private void beginTimeline(String reason) throws IOException {
+    /** @param changed whether the history is known to have changed */
+    private void beginTimeline(String reason, boolean changed) throws IOException {
         flush(true);
         ReadLogResponse now = source.position();
-        requireCluster(now);
+        Opening.requireSuccessor(owner.clusterId(), now, source, settings);
         Timeline.Request request = Continuity.find(source, now);
         Timeline next = Timeline.of(owner.timeline() + 1, reason, clusterOf(now))
                 .reaching(now.getBatch().getLast(), request, 0, null);
-        long revision = now.getHeader().getRevision();
-        long archived = segments.receivedRevision();
-        boolean diverged = clusterOf(now) == owner.clusterId() && !reason.startsWith(Timeline.UNPROVEN);
-        boolean behind = revision < archived
-                || (revision <= 1 && next.index() < received.getIndex())
-                || (diverged && Continuity.mayHaveBegunBefore(archived, revision, next.index()));
-        List<Integer> held = behind ? List.of(owner.timeline()) : List.of();
+        List<Integer> held = changed ? List.of(owner.timeline()) : List.of();
         spool.add(store -> manifest.write(store, before -> before.with(next).holding(held)));
         log.accept("warning: " + reason + "; beginning timeline " + next.number()
                 + " with a new base snapshot. Timeline " + owner.timeline() + " stays restorable"
-                + (behind ? " until it is deleted by hand, since the cluster may lack its data" : ""));
+                + (changed ? " until it is deleted by hand, since the cluster may lack its data" : ""));
         owner = owner.in(next);
         hashes = new Hashes(null, clock);
+        late = new LateEntries(source, clocks, 0);
         bases.discardAfter(-1);
         receivedUntil = 0;
         endpoint = "";

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Reads the log from one member, and from the next when that one fails or no longer has it. One thread. */
 final class LogSource implements AutoCloseable {
@@ -90,6 +91,22 @@ final class LogSource implements AutoCloseable {
         return now;
     }
 
+    /** Changes to the first member that passes a test, beginning with the current one. Returns whether there is one. */
+    boolean changeTo(Predicate<Client> test) {
+        for (int i = 0; i < members.size(); i++) {
+            int asked = (current + i) % members.size();
+            try {
+                if (test.test(members.get(asked))) {
+                    current = asked;
+                    return true;
+                }
+            } catch (StatusRuntimeException e) {
+                // A member that does not answer does not pass.
+            }
+        }
+        return false;
+    }
+
     /** As {@link #readIds}, but asks no other member. */
     ReadLogResponse readIdsFromCurrent(ReadLogRequest request) throws IOException {
         try {
@@ -101,6 +118,10 @@ final class LogSource implements AutoCloseable {
 
     static ReadLogResponse read(Client member, ReadLogRequest request) {
         return call(member, AliasingMarshaller.READ_LOG, request);
+    }
+
+    static ReadLogResponse readIds(Client member, ReadLogRequest request) {
+        return call(member, RequestIds.READ_LOG, request);
     }
 
     private static ReadLogResponse call(
@@ -122,7 +143,8 @@ final class LogSource implements AutoCloseable {
             case UNIMPLEMENTED -> "this is not a Quoin member with the feature archive";
             case DEADLINE_EXCEEDED -> "no answer in time";
             case PERMISSION_DENIED, INVALID_ARGUMENT ->
-                status.getDescription() + " (the archiver needs a user with the root role)";
+                status.getDescription()
+                        + " (the archiver needs a user that has the role quoin-archiver and may read all keys)";
             default ->
                 String.valueOf(status.getDescription()).lines().findFirst().orElse("")
                         + (cause == null ? "" : " (" + FailureText.of(cause) + ")");

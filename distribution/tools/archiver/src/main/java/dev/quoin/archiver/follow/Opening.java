@@ -6,6 +6,7 @@ import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.ManifestFiles;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Timeline;
+import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.archive.ReadLogResponse;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -60,7 +61,30 @@ record Opening(ManifestWriter manifest, Catalog catalog, Owner owner, ReadLogRes
         }
     }
 
-    static void requireCluster(long expected, ReadLogResponse response, LogSource source, Archiver.Settings settings)
+    /**
+     * For an archiver that has found the expected cluster at its endpoints. It also accepts a restored cluster that has taken that
+     * one's place. An archiver that is starting does not, since its endpoints or its archive may be mistyped.
+     */
+    static void requireSuccessor(long expected, ReadLogResponse response, LogSource source, Archiver.Settings settings)
+            throws IOException {
+        long cluster = response.getHeader().getClusterId();
+        if (cluster == expected || cluster == settings.acceptedCluster()) {
+            return;
+        }
+        String other = source.endpoint();
+        if (source.changeTo(member -> LogSource.read(member, ReadLogRequest.getDefaultInstance())
+                        .getHeader()
+                        .getClusterId()
+                == expected)) {
+            throw new IOException(other + " is in another cluster; remove it from the archiver's endpoints");
+        }
+        if (!Continuity.beganAbove(0, source, response)) {
+            requireCluster(expected, response, source, settings);
+        }
+    }
+
+    private static void requireCluster(
+            long expected, ReadLogResponse response, LogSource source, Archiver.Settings settings)
             throws RefusedException {
         long cluster = response.getHeader().getClusterId();
         if (cluster != expected && cluster != settings.acceptedCluster()) {

@@ -5,8 +5,8 @@ import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Catalog.Span;
 import dev.quoin.archiver.store.ClockError;
 import dev.quoin.archiver.store.MissingDataException;
+import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
-import dev.quoin.archiver.store.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,14 +16,12 @@ import java.util.stream.Collectors;
  * The timeline and span that have a target.
  *
  * <p>A time after the last write gives the state of that write, up to two seconds before the archiver last reached the
- * cluster. Later times, and times in the future, are refused. The exception is a bucket whose archiver has recorded
- * neither a stop nor the loss of the cluster. Its files cannot tell an idle cluster from a killed archiver, so the time
- * is served with a warning.
+ * cluster. Later times are refused: the files cannot tell an idle cluster from a killed archiver.
  */
 record PointSearch(Target target, Catalog timeline, Span span) {
 
     /** Throws if no timeline has the target, or if several do and it names none. */
-    static PointSearch of(Catalog catalog, Target target, long now) throws RefusedException {
+    static PointSearch of(Catalog catalog, Target target) throws RefusedException {
         List<Catalog> timelines = catalog.timelines();
         if (target.timeline() != 0) {
             timelines = List.of(timeline(catalog, target.timeline()));
@@ -44,12 +42,7 @@ record PointSearch(Target target, Catalog timeline, Span span) {
                     + "; choose one with --timeline ('quoin archive list' shows them)");
         }
         if (found.isEmpty()) {
-            Optional<PointSearch> idle = timelines.stream()
-                    .flatMap(timeline -> whileIdle(timeline, target, now).stream())
-                    .findAny();
-            if (idle.isPresent()) {
-                return idle.get();
-            }
+
             boolean several = catalog.newest() > 1;
             throw new MissingDataException("cannot restore " + target + ": "
                     + timelines.stream()
@@ -67,19 +60,8 @@ record PointSearch(Target target, Catalog timeline, Span span) {
                 .map(number -> "timeline " + number + ", which ends with "
                         + timeline.timeline(number).end())
                 .reduce((one, other) -> one + ", and of " + other)
-                .map(earlier -> "the cluster appears to have begun again empty or at an earlier revision, so timeline "
-                        + timeline.number() + " may lack data of " + earlier);
-    }
-
-    /** A restore with a bumped revision holds no timeline, and can still drop writes, so any change of history is named. */
-    private Optional<String> changedHistory() {
-        boolean hasEarlier = timeline.all(ArchiveFile.Kind.BASE).get(0).timeline() < timeline.number();
-        return timeline.recorded()
-                .map(Timeline::reason)
-                .filter(reason ->
-                        hasEarlier && target.kind() == Target.Kind.LATEST && !reason.startsWith(Timeline.UNPROVEN))
-                .map(reason -> "using timeline " + timeline.number()
-                        + ", which may lack data of the timeline before it: " + reason);
+                .map(earlier -> "the cluster was restored, forced or created again, so timeline " + timeline.number()
+                        + " may lack data of " + earlier);
     }
 
     /** Throws unless the timeline has a base. */
@@ -102,17 +84,6 @@ record PointSearch(Target target, Catalog timeline, Span span) {
                         ? span.hole().isEmpty()
                         : begun(span, target) && target.compare(span.end()) >= 0)
                 .reduce((earlier, later) -> later)
-                .map(span -> new PointSearch(target, timeline, span));
-    }
-
-    /** The end of the archive, for a past time after it, unless the archiver has recorded that it stopped following the cluster. */
-    private static Optional<PointSearch> whileIdle(Catalog timeline, Target target, long now) {
-        boolean following = timeline.number() == timeline.newest()
-                && timeline.manifest().filter(it -> it.writer().quiet()).isPresent();
-        return timeline.spans().stream()
-                .filter(span -> following && target.kind() == Target.Kind.TIME && target.value() <= now)
-                .filter(span -> span.hole().isEmpty() && begun(span, target))
-                .findAny()
                 .map(span -> new PointSearch(target, timeline, span));
     }
 
@@ -159,25 +130,32 @@ record PointSearch(Target target, Catalog timeline, Span span) {
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (target.timeline() == 0) {
-            behind(timeline).or(this::changedHistory).ifPresent(warnings::add);
+            behind(timeline).ifPresent(warnings::add);
         }
         if (target.timeline() == 0 && timeline.number() != timeline.newest()) {
             warnings.add(target + " is in timeline " + timeline.number() + ", which has ended"
                     + timeline.ending().map(reason -> ": " + reason).orElse(""));
         }
-        if (target.kind() == Target.Kind.TIME && target.compare(span.end()) < 0) {
-            warnings.add("the archive ends with " + span.end() + ", "
-                    + ClockError.describe(target.value() - span.end().time())
-                    + " before the time to restore. That is the state to restore if the cluster was idle, but lacks the"
-                    + " later writes if the archiver was stuck or killed");
-        }
-        if (target.kind() == Target.Kind.TIME) {
-            timeline.clockError(target.value())
-                    .ifPresent(
-                            error -> warnings.add("a clock was wrong around " + target + ", so the state may be up to "
-                                    + ClockError.describe(error.offset())
-                                    + " earlier or later; a restore by revision is exact"));
-        }
         return warnings;
+    }
+
+    /**
+     * Throws if the target is a time, and an error in the times of the entries could make another state the right one.
+     *
+     * @param next the time of the entry after the state, or until which there was none
+     */
+    void requireCertain(Point state, long next) throws RefusedException {
+        if (target.kind() != Target.Kind.TIME) {
+            return;
+        }
+        long error = timeline.clockError(target.value())
+                .map(it -> Math.abs(it.offset()))
+                .orElse(0L);
+        if (error > 0 && (state.time() > target.value() - error || next <= target.value() + error)) {
+            throw new MissingDataException("cannot restore " + target + ": the times around it may be wrong by "
+                    + ClockError.describe(error)
+                    + ", because a clock was wrong or a member applied the writes late. By those times it is revision "
+                    + state.revision() + "; check that with 'quoin archive log', and restore by revision");
+        }
     }
 }

@@ -1,7 +1,6 @@
 package dev.quoin.archiver.replay;
 
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.archiver.encryption.PrivateKeys;
@@ -20,7 +19,6 @@ import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.env.LocalDisk;
-import dev.quoin.env.SystemClock;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogEntry;
 import dev.quoin.rpc.archive.LogSegment;
@@ -40,10 +38,13 @@ public final class Restorer {
 
     private final ArchiveStore store;
     private final PrivateKeys keys;
-    private final Clock clock;
+
     private final Scratch scratch;
     private final Steps steps;
     private Catalog catalog;
+
+    /** The time of the entry before which the last replay has stopped, or of the end that it has reached. */
+    private long nextTime;
 
     /** Sees each entry after it was applied. */
     @FunctionalInterface
@@ -58,15 +59,10 @@ public final class Restorer {
     }
 
     public Restorer(ArchiveStore store, PrivateKeys keys, Scratch scratch, Steps steps) throws IOException {
-        this(store, keys, scratch, steps, new SystemClock());
-    }
 
-    /** @param clock tells whether a time is in the future */
-    public Restorer(ArchiveStore store, PrivateKeys keys, Scratch scratch, Steps steps, Clock clock)
-            throws IOException {
         this.store = store;
         this.keys = keys;
-        this.clock = clock;
+
         this.scratch = scratch;
         this.steps = steps;
         this.catalog = catalog(store, steps);
@@ -115,9 +111,21 @@ public final class Restorer {
 
     /** The caller closes the result. */
     public Replica restore(Target target) throws IOException {
-        PointSearch found = PointSearch.of(catalog, target, clock.wallMillis());
+        PointSearch found = PointSearch.of(catalog, target);
         catalog = found.timeline();
         found.warnings().forEach(steps::warn);
+        Replica replica = replay(found);
+        try {
+            found.requireCertain(replica.point(), nextTime);
+            return replica;
+        } catch (RefusedException e) {
+            replica.close();
+            throw e;
+        }
+    }
+
+    private Replica replay(PointSearch found) throws IOException {
+        Target target = found.target();
         Span span = found.span();
         List<ArchiveFile> bases = found.bases();
         Observer none = (replica, request, wrote) -> {};
@@ -141,6 +149,7 @@ public final class Restorer {
      */
     public Replica replay(List<ArchiveFile> bases, Point end, Target target, Observer observer) throws IOException {
         Replica replica = open(bases);
+        nextTime = end.time();
         try {
             observer.applied(replica, InternalRaftRequest.getDefaultInstance(), false);
             long start = replica.point().index();
@@ -207,6 +216,7 @@ public final class Restorer {
             for (LogEntry entry : batch.getEntriesList().subList(applied, batch.getEntriesCount())) {
                 Point before = replica.point();
                 if (!target.includes(before, entry.getTime())) {
+                    nextTime = entry.getTime();
                     return false;
                 }
                 InternalRaftRequest request = replica.apply(entry);

@@ -8,6 +8,7 @@ import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Catalog.Span;
+import dev.quoin.archiver.store.Checksums;
 import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
@@ -20,38 +21,65 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks every file of an archive, restores the newest point of a timeline, and on the way compares the hash that the cluster gave. */
+/**
+ * Checks every file of an archive, restores the newest point of a timeline, and on the way compares the hash that the cluster gave.
+ * Without a private key it checks encrypted files by their checksums, and restores no timeline that has one.
+ */
 public final class Verification {
 
     private static final int ATTEMPTS_MAX = 3;
 
     private final List<String> problems = new ArrayList<>();
 
+    private final List<String> gaps = new ArrayList<>();
+    private final List<String> unchecked = new ArrayList<>();
+    private final ArchiveStore store;
+    private final boolean hasKeys;
+    private int intact;
+    private int notDecrypted;
+    private int withoutName;
     private @Nullable Long found;
 
     /**
      * What was found.
      *
-     * @param restored null if the replay failed
+     * @param files how many bases and segments were found intact
+     * @param restored null if the replay failed, or needs a private key
      * @param hash the hash that matched, or null
+     * @param gaps those that the archiver has recorded, which nobody can repair
+     * @param unchecked what could not be checked without a private key
      */
-    public record Result(@Nullable Point restored, Timeline.@Nullable Hash hash, List<String> problems) {}
+    public record Result(
+            int files,
+            @Nullable Point restored,
+            Timeline.@Nullable Hash hash,
+            List<String> problems,
+            List<String> gaps,
+            List<String> unchecked) {}
 
-    private Verification() {}
+    private Verification(ArchiveStore store, boolean hasKeys) {
+        this.store = store;
+        this.hasKeys = hasKeys;
+    }
+
+    private Result result(@Nullable Point restored, Timeline.@Nullable Hash hash) {
+        return new Result(intact, restored, hash, problems, gaps, unchecked);
+    }
 
     /** Restores the given timeline, or the newest for 0. */
     public static Result run(ArchiveStore store, PrivateKeys keys, int timeline, Scratch scratch, Steps steps)
             throws IOException {
         Restorer restorer = new Restorer(store, keys, scratch, steps);
-        Verification verification = new Verification();
-        verification.checkFiles(store, restorer, steps);
+        Verification verification = new Verification(store, !keys.ids().isEmpty());
+        verification.checkFiles(restorer, steps);
         try {
             restorer.select(timeline == 0 ? restorer.catalog().number() : timeline);
         } catch (RefusedException e) {
             verification.problems.add(FailureText.of(e));
-            return new Result(null, null, verification.problems);
+            return verification.result(null, null);
         }
         if (timeline == 0) {
             PointSearch.behind(restorer.catalog()).ifPresent(steps::warn);
@@ -67,10 +95,14 @@ public final class Verification {
         }
     }
 
-    private void checkFiles(ArchiveStore store, Restorer restorer, Steps steps) throws IOException {
+    private void checkFiles(Restorer restorer, Steps steps) throws IOException {
         Catalog catalog = restorer.catalog();
         for (Catalog timeline : catalog.timelines()) {
             timeline.spans().stream().filter(Span::damaged).map(Span::hole).forEach(problems::add);
+        }
+        for (ArchiveFile gap : catalog.all(Kind.GAP)) {
+            gaps.add("timeline " + gap.timeline() + " lacks the entries " + gap.first() + " to " + gap.last()
+                    + ", up to " + gap.end());
         }
         // Read again: the archiver raises its oldest base before it prunes.
         Manifest.read(store).ifPresent(manifest -> checkBases(catalog, manifest));
@@ -79,11 +111,8 @@ public final class Verification {
             LongConsumer done = steps.begin("Checking the files", files.size());
             for (int i = 0; i < files.size(); i++) {
                 try {
-                    if (kind == Kind.BASE) {
-                        restorer.fetch(files.get(i)).close();
-                    } else {
-                        restorer.segment(files.get(i));
-                    }
+                    checkFile(restorer, files.get(i));
+                    intact++;
                 } catch (DamagedFileException e) {
                     problems.add(FailureText.of(e));
                 } catch (FileNotFoundException e) {
@@ -91,6 +120,34 @@ public final class Verification {
                 }
                 done.accept(i + 1L);
             }
+        }
+        if (notDecrypted > 0) {
+            unchecked.add(
+                    "whether " + notDecrypted + " encrypted files can be decrypted, and hold what their names say");
+        }
+        if (withoutName > 0) {
+            unchecked.add("whether " + withoutName
+                    + " of them have been swapped, because their checksums are of a release before 2.0");
+        }
+    }
+
+    private boolean lacksKey(ArchiveFile file) {
+        return !hasKeys && !file.key().isEmpty();
+    }
+
+    private void checkFile(Restorer restorer, ArchiveFile file) throws IOException {
+        if (lacksKey(file)) {
+            Checksums.Result checksum = Checksums.check(store, file);
+            if (checksum == Checksums.Result.DAMAGED) {
+                throw new DamagedFileException(
+                        file, "it does not match its checksum, or was stored under another name");
+            }
+            notDecrypted++;
+            withoutName += checksum == Checksums.Result.INTACT ? 1 : 0;
+        } else if (file.kind() == Kind.BASE) {
+            restorer.fetch(file).close();
+        } else {
+            restorer.segment(file);
         }
     }
 
@@ -108,8 +165,16 @@ public final class Verification {
                     && timeline.hash() != null
                     && catalog.timeline(timeline.number()).spans().isEmpty()) {
                 problems.add("timeline " + timeline.number() + " has lost its base snapshots");
+            } else if (hasLostHashedBase(catalog.timeline(timeline.number()), timeline.hash())) {
+                problems.add("the newest base snapshot of timeline " + timeline.number() + " is missing");
             }
         }
+    }
+
+    /** Bases expire oldest first, so one is lost if only earlier ones exist. */
+    private static boolean hasLostHashedBase(Catalog timeline, Timeline.@Nullable Hash hash) {
+        List<ArchiveFile> bases = timeline.files(Kind.BASE);
+        return hash != null && !bases.isEmpty() && bases.get(bases.size() - 1).last() < hash.base();
     }
 
     private Result restore(Restorer restorer) throws IOException {
@@ -121,33 +186,48 @@ public final class Verification {
         List<ArchiveFile> before = span.bases().stream()
                 .filter(base -> expected != null && base.last() <= expected.base())
                 .toList();
+        boolean hashed = hasHash(restorer.catalog(), before);
+        if (Stream.of(Kind.BASE, Kind.LOG)
+                .flatMap(kind -> restorer.catalog().files(kind).stream())
+                .anyMatch(this::lacksKey)) {
+            unchecked.add("whether a restore succeeds, and matches the cluster's hash");
+            return result(null, null);
+        }
         try (Replica replica = restorer.replay(
                 before.isEmpty() ? span.bases() : before,
                 span.end(),
                 Target.LATEST,
                 (state, request, wrote) -> hashIfDue(state, expected))) {
-            if (restorer.catalog().manifest().isEmpty()) {
-                problems.add(
-                        Manifest.NAME
-                                + " is missing, and with it the cluster's hash; the archive can be restored, but not continued");
-            } else if (expected == null || before.isEmpty()) {
-                problems.add(
-                        "no hash has been recorded since the newest base snapshot; let the archiver run, and verify again");
-            } else if (found == null) {
+            if (expected == null || !hashed) {
+                return result(replica.point(), null);
+            }
+            if (found == null) {
                 problems.add("the replay does not pass revision " + expected.revision() + ", whose hash was recorded");
             } else if (found != expected.value()) {
                 problems.add("the hash at revision " + expected.revision() + " is " + found + ", but the cluster's was "
                         + expected.value());
             } else {
-                return new Result(replica.point(), expected, problems);
+                return result(replica.point(), expected);
             }
-            return new Result(replica.point(), null, problems);
+            return result(replica.point(), null);
         } catch (ExpiredException e) {
             throw e;
         } catch (IOException e) {
             problems.add(FailureText.of(e));
-            return new Result(null, null, problems);
+            return result(null, null);
         }
+    }
+
+    /** Notes a problem unless a hash was recorded after one of the bases. */
+    private boolean hasHash(Catalog catalog, List<ArchiveFile> hashedBases) {
+        if (catalog.manifest().isEmpty()) {
+            problems.add(Manifest.NAME
+                    + " is missing, and with it the cluster's hash; the archive can be restored, but not continued");
+        } else if (hashedBases.isEmpty()) {
+            problems.add(
+                    "no hash has been recorded since the newest base snapshot; let the archiver run, and verify again");
+        }
+        return !hashedBases.isEmpty();
     }
 
     /** etcd's hash of a revision depends on the last compaction. */

@@ -154,21 +154,34 @@ public final class Catalog {
                 .toList();
     }
 
-    /** Returns the timelines whose last state expires only by hand, because the next one began empty or behind. */
+    /** Returns the timelines whose last state expires only by hand, because the next one may lack its data. */
     public List<Integer> held() {
         List<Catalog> timelines = timelines();
         List<Integer> held = new ArrayList<>();
         for (int i = 0; i < timelines.size(); i++) {
             Catalog timeline = timelines.get(i);
-            // A manifest of format 3 does not record it, so the files are compared too.
+            Catalog next = i + 1 < timelines.size() ? timelines.get(i + 1) : null;
+            // Earlier releases did not record every such timeline, so the reasons and the files count too.
             if (isRecordedAsHeld(timeline.number)
-                    || (i + 1 < timelines.size()
-                            && timelines.get(i + 1).files(Kind.BASE).get(0).revision()
+                    || historyChanged(timeline.number, next == null ? newest() : next.number)
+                    || (next != null
+                            && next.files(Kind.BASE).get(0).revision()
                                     < timeline.end().revision())) {
                 held.add(timeline.number);
             }
         }
         return held;
+    }
+
+    /** Whether a timeline after one and up to another began for more than a precaution. Without a manifest that is assumed. */
+    private boolean historyChanged(int after, int upTo) {
+        if (manifest == null) {
+            return upTo > after;
+        }
+        return manifest.timeline(after).isPresent()
+                && manifest.timelines().stream()
+                        .filter(each -> after < each.number() && each.number() <= upTo)
+                        .anyMatch(each -> !each.reason().startsWith(Timeline.UNPROVEN));
     }
 
     /** Returns the bases of all timelines, without those that have outlived the retention in a held timeline. */

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * A period in which a member's clock and the archiver's disagreed, or in which one was set. The archiver cannot tell which clock
- * is right, so the period covers the times of both.
+ * is right, so the period covers the times of both. A period in which a member may have applied entries late counts as an error of its
+ * whole length.
  *
  * @param from in Unix milliseconds
  * @param until 0 while it lasts

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param retention in milliseconds; 0 in formats 1 and 2
  * @param uptime the milliseconds that archivers have run on this archive, by their monotonic clocks
  * @param numbered whether the next manifest is stored as a new numbered file, instead of replacing {@link #NAME}
- * @param held the timelines whose last state does not expire, because the next one began empty or behind
+ * @param held the timelines whose last state does not expire, because the next one may lack its data
  */
 public record Manifest(
         int format,

@@ -83,6 +83,33 @@ class ArchiverTest {
         assertThat(simulation.restore(Target.LATEST)).isEqualTo(cluster.keys());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void baseThatIsAheadOfTheLogOutlivesAnElectionButNotAForcedCluster(boolean forced) throws Exception {
+        start(STORED);
+        simulation.pass(DAY);
+        for (int i = 0; i < 12; i++) {
+            cluster.put("k" + i);
+        }
+        simulation.messages.clear();
+        simulation.steps(1);
+        if (forced) {
+            cluster.force(1);
+        } else {
+            cluster.elect();
+        }
+        simulation.settle();
+
+        assertThat(simulation.messages)
+                .filteredOn("taking a base snapshot"::equals)
+                .hasSize(forced ? 2 : 1);
+        assertThat(simulation.messages)
+                .filteredOn(line -> line.startsWith("discarding the base"))
+                .hasSize(forced ? 1 : 0);
+        assertThat(simulation.restore(Target.LATEST)).isEqualTo(cluster.keys());
+        simulation.assertVerifies();
+    }
+
     @Test
     void logThatCannotBeComparedBeginsATimeline() throws Exception {
         start(STORED);
@@ -102,17 +129,6 @@ class ArchiverTest {
         simulation.steps(1);
         assertThatThrownBy(() -> simulation.restore(Target.LATEST))
                 .hasMessageContaining("timeline 2 has no base snapshot");
-    }
-
-    @Test
-    void anotherClusterIdMustBeAccepted() throws Exception {
-        start(STORED);
-        cluster.restore(0, 0xb);
-        assertThatThrownBy(() -> simulation.steps(1)).hasMessageContaining("--accept-cluster=b");
-        start(new Archiver.Settings(DAY, null, 0xb));
-        simulation.putAndSettle("pear");
-        assertThat(simulation.restore(Target.LATEST)).isEqualTo(cluster.keys());
-        assertThat(simulation.restore(Target.LATEST.in(1))).containsOnlyKeys("first");
     }
 
     @ParameterizedTest
@@ -135,8 +151,8 @@ class ArchiverTest {
                 .anyMatch(line -> line.contains(words))
                 .anyMatch(line -> line.contains("agrees with this machine's again"));
         assertThat(simulation.restore(new Target(Target.Kind.REVISION, 2))).containsOnlyKeys("first");
-        assertThat(simulation.restore(new Target(Target.Kind.TIME, during))).containsKey("before");
-        assertThat(simulation.messages).last().asString().contains("up to " + Math.abs(days) + " days earlier");
+        assertThatThrownBy(() -> simulation.restore(new Target(Target.Kind.TIME, during)))
+                .hasMessageContainingAll("wrong by " + Math.abs(days) + " days", "restore by revision");
         if (days > 0) {
             assertThat(simulation.restore(new Target(Target.Kind.TIME, before))).isEqualTo(keys);
         }
@@ -152,9 +168,8 @@ class ArchiverTest {
         simulation.pass(Duration.ofMinutes(1));
         start(STORED);
         simulation.putAndSettle("pear");
-        assertThat(simulation.restore(new Target(Target.Kind.TIME, simulation.trueTime() - 3_000)))
-                .containsKeys("ahead", "pear");
-        assertThat(simulation.messages).last().asString().contains("a clock was wrong", "24 hours");
+        assertThatThrownBy(() -> simulation.restore(new Target(Target.Kind.TIME, simulation.trueTime() - 3_000)))
+                .hasMessageContainingAll("a clock was wrong", "24 hours", "it is revision 4");
     }
 
     @Test

@@ -121,15 +121,14 @@ class BucketArchiverTest {
     }
 
     @Test
-    void timeAfterTheLastWriteIsServedWithAWarningUntilTheArchiverStops() throws Exception {
+    void timeAfterTheLastWriteIsRefusedUntilTheArchiverHasRecordedIt() throws Exception {
         simulation.putAndSettle("pear");
         simulation.pass(Duration.ofHours(3));
         simulation.steps(10);
         Target idle = new Target(Target.Kind.TIME, simulation.trueTime() - 5_000);
         Target later = new Target(Target.Kind.TIME, simulation.trueTime() + 60_000);
 
-        assertThat(simulation.restore(idle)).isEqualTo(cluster.keys());
-        assertThat(simulation.messages).last().asString().contains("3 hours before the time", "stuck or killed");
+        assertThatThrownBy(() -> simulation.restore(idle)).hasMessageContaining("restore the latest point");
         assertThatThrownBy(() -> simulation.restore(later)).isInstanceOf(RefusedException.class);
 
         simulation.stop();

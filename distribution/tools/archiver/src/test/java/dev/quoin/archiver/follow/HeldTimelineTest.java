@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
+import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.client.Client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster that starts again without its data. */
+/** A cluster that starts again without some or all of its data. */
 class HeldTimelineTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final Archiver.Settings SETTINGS = new Archiver.Settings(DAY, null);
@@ -108,24 +110,95 @@ class HeldTimelineTest {
         assertThatThrownBy(() -> simulation.restore(Target.LATEST)).hasMessageContaining("--timeline");
     }
 
+    /** The restored cluster begins with a far higher revision than the archive has. */
+    private void restoreWithABump(long clusterId) {
+        for (int i = 0; i < 20; i++) {
+            cluster.put("bump");
+        }
+        cluster.restore(0, clusterId);
+    }
+
+    private void assertFirstTimelineIsHeld(Map<String, String> precious) throws Exception {
+        simulation.settle();
+        for (int i = 0; i < 2; i++) {
+            simulation.pass(Duration.ofDays(8));
+            simulation.putAndSettle("new");
+        }
+        assertThat(simulation.restore(Target.LATEST.in(1))).isEqualTo(precious);
+        assertThat(simulation.restore(Target.LATEST.in(2))).isEqualTo(cluster.keys());
+        assertThatThrownBy(() -> simulation.restore(Target.LATEST)).hasMessageContaining("--timeline");
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "emptied and passed, 505, 510, true",
-        "emptied and level, 500, 510, true",
-        "restored earlier and passed, 505, 30, true",
-        "restored exactly, 500, 4, false",
-        "restored with a bump, 1000400, 30, false"
-    })
-    void revisionAndIndexBoundWhereALogBegan(String name, long revision, long index, boolean behind) {
-        assertThat(Continuity.mayHaveBegunBefore(500, revision, index)).as(name).isEqualTo(behind);
+    @CsvSource({"7, false", "7, true", "11, false"})
+    void runningArchiverFollowsABumpedRestoreAndHoldsTheTimelineBefore(long clusterId, boolean gap) throws Exception {
+        start(SETTINGS);
+        simulation.putAndSettle("pear");
+        Map<String, String> precious = cluster.keys();
+        restoreWithABump(clusterId);
+        if (gap) {
+            for (int i = 0; i < 5; i++) {
+                cluster.put("dropped");
+            }
+            cluster.compact();
+        }
+        assertFirstTimelineIsHeld(precious);
     }
 
     @Test
-    void acceptedClusterThatIsNotBehindIsChosenWithAWarning() throws Exception {
+    void bumpedRestoreThatAnEarlierReleaseHasRecordedIsHeldToo() throws Exception {
         start(SETTINGS);
-        cluster.restore(0, 0xb);
-        start(SETTINGS.accepting(0xb));
+        Map<String, String> precious = cluster.keys();
+        restoreWithABump(7);
+        simulation.settle();
+        Path manifest = simulation.directory.directory().resolve(Manifest.NAME);
+        Files.writeString(manifest, Files.readString(manifest).replace("\"held\":[1]", "\"held\":[]"));
+        assertThat(Manifest.read(store).orElseThrow().held()).isEmpty();
+        simulation.restart();
+        assertFirstTimelineIsHeld(precious);
+    }
+
+    @Test
+    void newClusterWithAnotherIdMustBeAccepted() throws Exception {
+        start(SETTINGS);
+        Map<String, String> precious = cluster.keys();
+        cluster.replace(0xb);
+        for (int i = 0; i < 20; i++) {
+            cluster.put("unrelated");
+        }
+        assertThatThrownBy(() -> simulation.steps(1)).hasMessageContaining("--accept-cluster=b");
+        assertThat(simulation.restore(Target.LATEST)).isEqualTo(precious);
+
+        simulation.start(SETTINGS.accepting(0xb));
+        assertFirstTimelineIsHeld(precious);
+    }
+
+    @Test
+    void restoredClusterAtOneEndpointDoesNotDisplaceTheOneAtAnother(@TempDir Path directory) throws Exception {
+        try (SimulatedCluster other = new SimulatedCluster(directory, simulation::trueTime);
+                Client client = Client.builder()
+                        .endpoints(other.endpoint(), cluster.endpoint())
+                        .build();
+                LogSource source = new LogSource(client)) {
+            other.restore(0, 0xb);
+            assertThatThrownBy(() -> Opening.requireSuccessor(7, source.position(), source, SETTINGS))
+                    .isExactlyInstanceOf(IOException.class)
+                    .hasMessageContaining(other.endpoint() + " is in another cluster");
+            assertThat(source.position().getHeader().getClusterId()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void timelineThatEndedAsAPrecautionExpires() throws Exception {
+        start(SETTINGS);
+        cluster.login();
+        simulation.settle();
+        cluster.elect();
+        cluster.compact();
+        simulation.settle();
         assertThat(simulation.restore(Target.LATEST)).isEqualTo(cluster.keys());
-        assertThat(simulation.messages).last().asString().contains("using timeline 2, which may lack data");
+        simulation.pass(Duration.ofDays(8));
+        simulation.settle();
+        assertThat(simulation.catalog().timelines()).extracting(Catalog::number).containsExactly(2);
     }
 }

@@ -28,6 +28,8 @@ import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import dev.quoin.server.apply.OfflineApplier;
@@ -82,6 +84,8 @@ final class SimulatedCluster implements AutoCloseable {
     private long requests;
     private long clockOffset;
     private boolean down;
+    private long member = 1;
+    private long leader = 1;
 
     /** @param wall the true time */
     SimulatedCluster(Path work, LongSupplier wall) throws IOException {
@@ -100,6 +104,17 @@ final class SimulatedCluster implements AutoCloseable {
                     @Override
                     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
                         answer(out, () -> replay(SimulatedCluster.this::save));
+                    }
+
+                    @Override
+                    public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
+                        answer(
+                                out,
+                                () -> StatusResponse.newBuilder()
+                                        .setHeader(header())
+                                        .setLeader(leader)
+                                        .setRaftTerm(term)
+                                        .build());
                     }
 
                     @Override
@@ -194,6 +209,17 @@ final class SimulatedCluster implements AutoCloseable {
         put("wiped");
     }
 
+    /** Becomes a new, empty cluster. */
+    synchronized void replace(long newClusterId) {
+        wipe();
+        clusterId = newClusterId;
+    }
+
+    synchronized void identify(long memberId, long leaderId) {
+        member = memberId;
+        leader = leaderId;
+    }
+
     /** Drops all entries but the last from memory. */
     synchronized void compact() {
         compacted = index() - 1;
@@ -249,7 +275,7 @@ final class SimulatedCluster implements AutoCloseable {
     private ResponseHeader header() {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
-                .setMemberId(1)
+                .setMemberId(member)
                 .setRaftTerm(term)
                 .setRevision(revision())
                 .build();

@@ -209,7 +209,7 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     Map<String, String> restore(Target target) throws Exception {
         Map<String, String> held = new TreeMap<>();
         try (Scratch scratch = new Scratch(work);
-                Replica replica = new Restorer(files, keys, scratch, this, this).restore(target);
+                Replica replica = new Restorer(files, keys, scratch, this).restore(target);
                 KeyRange range = replica.keyValues().openRange(Keys.of("\1"), Keys.of("~"), 0)) {
             KeyRange.Cursor cursor = range.cursor(RangeContent.KEYS_AND_VALUES);
             for (KeyValue pair = cursor.next(); pair != null; pair = cursor.next()) {
@@ -220,9 +220,15 @@ final class Simulation implements AutoCloseable, Clock, Destination, Steps {
     }
 
     void assertVerifies() throws IOException {
+        assertThat(verify(keys).problems()).isEmpty();
+        if (!keys.ids().isEmpty()) {
+            assertThat(verify(PrivateKeys.NONE).problems()).isEmpty();
+        }
+    }
+
+    Verification.Result verify(PrivateKeys given) throws IOException {
         try (Scratch scratch = new Scratch(work)) {
-            assertThat(Verification.run(files, keys, 0, scratch, this).problems())
-                    .isEmpty();
+            return Verification.run(files, given, 0, scratch, this);
         }
     }
 

@@ -195,18 +195,23 @@ final class PointInTimeRestoreTest extends RestoreFixture {
     }
 
     @Test
-    void showsItsWarningsInTheStatusAndOnceAsEvents() throws IOException {
+    void refusesATimeThatIsInDoubtAndShowsWarningsInTheStatusAndOnceAsEvents() throws IOException {
         Timeline timeline = new Timeline(1, "", "7", writeTimeline(1), 0, 0, null, 5_000, null);
         Files.writeString(
                 folder.resolve(Manifest.NAME),
                 new Gson().toJson(Manifest.of("", timeline).withClockErrors(List.of(new ClockError(0, 0, 90_000)))));
         API.apply("EtcdRestore", "r", "spec: {volume: {path: archive}, time: '1970-01-01T00:00:04Z'}");
         reconcile("r");
+        assertFailedWithoutChange("r", "may be wrong by 90 seconds");
+
+        Files.createFile(folder.resolve(new ArchiveFile(ArchiveFile.Kind.GAP, 1, 1, 1, 1, "00000000").name()));
+        API.apply("EtcdRestore", "r", "spec: {time: latest}");
+        reconcile("r");
         restartOperator();
         runToEnd("r");
 
         String warning = status("r").at("/plan/warnings/0").asText();
-        assertThat(warning).contains("a clock was wrong", "90 seconds");
+        assertThat(warning).contains("files of another archive");
         assertThat(status("r").path("phase").asText()).isEqualTo("Succeeded");
         assertThat(status("r").path("message").asText()).isEqualTo("warning: " + warning);
         assertThat(API.events()).containsOnlyOnce("BackupWarning: " + warning);
