@@ -4,6 +4,7 @@ import dev.quoin.client.connection.Calls;
 import dev.quoin.client.lock.Acquisition;
 import dev.quoin.client.lock.ClaimFuture;
 import dev.quoin.client.lock.Patience;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,11 @@ public final class Mutex {
         return await(Patience.unlimited()).orElseThrow();
     }
 
-    /** Takes the lock if nobody holds it or waits for it. The result is also empty if the cluster does not answer in 5 seconds. */
+    /**
+     * Takes the lock if nobody holds it or waits for it.
+     *
+     * @throws io.grpc.StatusRuntimeException with {@code UNAVAILABLE} if the cluster does not answer in 5 seconds
+     */
     public Optional<Ownership> tryLock() throws InterruptedException {
         return await(Patience.atMost(0));
     }
@@ -58,6 +63,7 @@ public final class Mutex {
      * writes nothing and takes no place in the queue until the holder that it has found has left.
      *
      * @param timeout the longest wait, which includes two writes to the cluster; zero or less means {@link #tryLock()}
+     * @throws io.grpc.StatusRuntimeException with {@code UNAVAILABLE} if the time has run out while the calls to the cluster failed
      */
     public Optional<Ownership> tryLock(Duration timeout) throws InterruptedException {
         return await(Patience.atMost(TimeUnit.NANOSECONDS.convert(timeout)));
@@ -77,7 +83,8 @@ public final class Mutex {
 
     /**
      * Returns this lock as a {@link Lock}, which belongs to a thread and is reentrant, also across the mutexes that one client has
-     * for one name. If the lock was lost, {@code unlock} and a further {@code lock} throw an {@link IllegalMonitorStateException}.
+     * for one name. If the lock is lost, its thread is interrupted, unless the client was closed. Then {@code unlock} clears that
+     * interrupt, and it and a further {@code lock} throw an {@link IllegalMonitorStateException}.
      * It has no conditions. A {@code tryLock} of less than a second takes a free lock even if that needs longer, unless
      * the cluster leaves a step unanswered for a second. The client's first connection is given 5 seconds, once.
      */
@@ -123,6 +130,13 @@ public final class Mutex {
             throw e;
         }
         // The lock may have been granted just now.
-        return request.cancel(false) ? Optional.empty() : Optional.of(Calls.join(request));
+        if (!request.cancel(false)) {
+            return Optional.of(Calls.join(request));
+        }
+        Optional<Status> unanswered = patience.unanswered();
+        if (unanswered.isPresent()) {
+            throw unanswered.get().asRuntimeException();
+        }
+        return Optional.empty();
     }
 }

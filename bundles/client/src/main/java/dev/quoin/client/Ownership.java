@@ -70,7 +70,7 @@ public final class Ownership implements AutoCloseable {
      *
      * @param listener receives the reason: {@code NOT_FOUND} if the key or the lease is gone, {@code DEADLINE_EXCEEDED} if the
      *     lease could not be renewed in time, {@code CANCELLED} if the lease or the client was closed, or {@code ABORTED} if a
-     *     restore has brought back an earlier owner
+     *     restore has brought back an earlier owner or changed the cluster's ID
      * @since 1.2
      */
     public void onLost(Consumer<Status> listener) {

@@ -3,6 +3,7 @@ package dev.quoin.client;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
+import dev.quoin.client.lock.LossInterrupt;
 import dev.quoin.client.lock.Patience;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,11 @@ import java.util.concurrent.locks.Lock;
 final class ReentrantMutex implements Lock {
     record Holder(ByteString name, Thread thread) {}
 
-    record Held(Ownership ownership, long count) {}
+    record Held(Ownership ownership, long count, LossInterrupt interrupt) {
+        Held plus(long change) {
+            return new Held(ownership, count + change, interrupt);
+        }
+    }
 
     private final Mutex mutex;
     private final ByteString name;
@@ -76,8 +81,9 @@ final class ReentrantMutex implements Lock {
         }
         boolean lost = !held.ownership().isHeld();
         if (held.count() > 1) {
-            holds.put(holder(), new Held(held.ownership(), held.count() - 1));
+            holds.put(holder(), held.plus(-1));
         } else {
+            lost |= held.interrupt().disarm();
             held.ownership().close();
         }
         if (lost) {
@@ -102,13 +108,17 @@ final class ReentrantMutex implements Lock {
         if (!held.ownership().isHeld()) {
             throw lost();
         }
-        holds.put(holder(), new Held(held.ownership(), held.count() + 1));
+        holds.put(holder(), held.plus(1));
         return true;
     }
 
     @CanIgnoreReturnValue
     private boolean enter(Optional<Ownership> acquired) {
-        acquired.ifPresent(ownership -> holds.put(holder(), new Held(ownership, 1)));
+        acquired.ifPresent(ownership -> {
+            LossInterrupt interrupt = new LossInterrupt();
+            holds.put(holder(), new Held(ownership, 1, interrupt));
+            ownership.onLost(interrupt::lost);
+        });
         return acquired.isPresent();
     }
 

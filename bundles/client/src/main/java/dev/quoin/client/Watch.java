@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A watch can miss changes without an error in two cases:
  *
  * <ul>
- *   <li>The store was restored without {@code --bump-revision} and {@code --mark-compacted}, and has already passed the
+ *   <li>The store was restored with its old cluster ID and without a raised revision, and has already passed the
  *       watch's revision again.
  *   <li>The watch resumes exactly at the compacted revision. It then misses the deletions of that revision on etcd before
  *       3.4.34 and 3.5.16, and on Quoin up to compatibility level 3.4.
@@ -31,7 +31,7 @@ public final class Watch implements AutoCloseable {
 
     /**
      * Completes normally after {@link #close}, and exceptionally if the watch cannot go on: with {@code OUT_OF_RANGE} if its
-     * next revision was compacted, with {@code ABORTED} if the store has returned at a lower revision, with the server's reason,
+     * next revision was compacted, with {@code ABORTED} if the store has returned at a lower revision or with another cluster ID, with the server's reason,
      * or with whatever the listener threw.
      */
     public CompletableFuture<Void> done() {

@@ -153,6 +153,21 @@ final class LockTest extends EtcdFixture {
     }
 
     @Test
+    void aHolderIsToldWhenItsKeyIsInAnotherCluster(@TempDir Path directory) throws Exception {
+        client.lock("l", lease).join().onLost(failures::add);
+        String snapshot = directory.resolve("snapshot").toString();
+        etcd.print("snapshot", "save", snapshot);
+        relay.cut();
+        etcd.kill();
+        etcd.wipe();
+        Files.deleteIfExists(etcd.data());
+        etcd.print("snapshot", "restore", snapshot, "--data-dir=" + etcd.data(), "--initial-cluster-token=other");
+        etcd.start();
+        relay.restore();
+        assertThat(failures.take().getDescription()).contains("ID has changed");
+    }
+
+    @Test
     void aRequestWithAClosedLeaseFails() {
         lease.close();
         assertThat(ScriptedMember.failure(client.lock("l", lease))).isEqualTo(Status.Code.ABORTED);

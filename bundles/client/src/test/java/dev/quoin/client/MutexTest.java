@@ -31,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -139,10 +140,23 @@ final class MutexTest extends EtcdFixture {
         assertThatThrownBy(CompletableFuture.runAsync(lock::unlock)::join).hasMessageContaining("does not hold");
         Ownership owner = client.mutex("m").currentOwnership().orElseThrow();
         revoke(owner.lease().id());
-        Await.until("the loss", () -> !owner.isHeld());
+        while (!Thread.currentThread().isInterrupted()) {
+            LockSupport.park();
+        }
+        assertThat(owner.isHeld()).isFalse();
         assertThatThrownBy(lock::lock).hasMessageContaining("was lost");
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
         assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void anAttemptWithoutAClusterDoesNotClaimThatTheLockIsHeld() throws Exception {
+        relay.cut();
+        try (Client cut = builder().failoverTimeout(Duration.ofMillis(50)).build()) {
+            assertThatThrownBy(() -> cut.mutex("m").tryLock(Duration.ofSeconds(2)))
+                    .hasMessageContaining("UNAVAILABLE: the cluster has not answered");
+        }
     }
 
     @Test

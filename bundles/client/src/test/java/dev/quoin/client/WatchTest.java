@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
@@ -230,6 +231,27 @@ final class WatchTest {
         assertThat(failure(second.done())).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         stream.send(events(11, "a"));
         awaitReceived(events(11, "a"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "0, false", "2, true"})
+    void aWatchEndsWhenItResumesInAnotherCluster(long cluster, boolean ends) throws Exception {
+        open(0);
+        WatchResponse first = events(11, "a").toBuilder()
+                .setHeader(ResponseHeader.newBuilder().setRevision(11).setClusterId(1))
+                .build();
+        stream.send(first);
+        stream.end(Status.UNAVAILABLE);
+        stream = member.next(WatchGrpc.getWatchMethod());
+        stream.send(created(0)
+                .setHeader(ResponseHeader.newBuilder().setRevision(100).setClusterId(cluster))
+                .build());
+        if (ends) {
+            assertThat(failure(watch.done())).isEqualTo(Status.Code.ABORTED);
+        } else {
+            stream.send(events(12, "b"));
+            awaitReceived(first, events(12, "b"));
+        }
     }
 
     /** A proxy keeps its clients' streams open through a restore. */

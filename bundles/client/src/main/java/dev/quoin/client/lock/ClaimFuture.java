@@ -75,6 +75,11 @@ public final class ClaimFuture<T> {
         }
 
         @Override
+        public void retrying(Status reason) {
+            patience.failed(reason);
+        }
+
+        @Override
         public void foundFree() {
             patience.answered();
         }

@@ -9,6 +9,7 @@ import dev.quoin.client.keys.Txns;
 import dev.quoin.client.lease.RenewedLease;
 import dev.quoin.client.reconcile.Reconciler;
 import dev.quoin.client.reconcile.Store;
+import dev.quoin.client.watch.RevisionCheck;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
@@ -82,6 +83,7 @@ final class Contender extends Reconciler {
 
     private @Nullable Hold hold;
     private long holders;
+    private long clusterId;
     private @Nullable Contender successor;
     private @Nullable KeyValue ahead;
     private boolean polling;
@@ -232,7 +234,13 @@ final class Contender extends Reconciler {
             failWaiting(EXPIRED);
         } else if (newest.getKvsCount() == 0 || newest.getKvs(0).getCreateRevision() != entry.getCreateRevision()) {
             mustRead = true;
+        } else if (newest.getKvsCount() == 1
+                && hold != null
+                && RevisionCheck.isOtherCluster(clusterId, response.getHeader())) {
+            endHold(RevisionCheck.otherCluster(clusterId, response.getHeader()));
+            mustRead = true;
         } else if (newest.getKvsCount() == 1) {
+            clusterId = response.getHeader().getClusterId();
             grant();
         } else {
             endHold(OVERTAKEN);

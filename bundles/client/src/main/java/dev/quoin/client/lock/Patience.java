@@ -1,6 +1,9 @@
 package dev.quoin.client.lock;
 
+import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** How long the caller of one request waits for a holder, and how long for the cluster's answers. Thread-safe. */
 public final class Patience {
@@ -16,6 +19,7 @@ public final class Patience {
     private final long connectNanos;
     private volatile long lastAnswer = began;
     private volatile boolean behindAnother;
+    private volatile @Nullable Status failure;
 
     private Patience(long limitNanos, long answerNanos, long connectNanos) {
         this.connectNanos = connectNanos;
@@ -53,7 +57,23 @@ public final class Patience {
         return Math.min(ALL_ANSWERS_NANOS, Math.max(connectNanos, lastAnswer - began + answerNanos)) - waited;
     }
 
+    /** Why a caller that has given up cannot tell whether the lock is held; empty if it is held, or the time has simply run out. */
+    public Optional<Status> unanswered() {
+        Status last = failure;
+        if (behindAnother || (last == null && limitNanos > 0)) {
+            return Optional.empty();
+        }
+        return Optional.of(Status.UNAVAILABLE
+                .withDescription("the cluster has not answered, so it is unknown whether the lock is held")
+                .withCause(last == null ? null : last.asRuntimeException()));
+    }
+
+    void failed(Status reason) {
+        failure = reason;
+    }
+
     void answered() {
+        failure = null;
         lastAnswer = System.nanoTime();
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Ends the watchers that have passed revisions which the store no longer has, as after a restore. They would otherwise skip all
+ * Ends the watchers that have passed revisions which the store no longer has, or that began in another cluster, as after a restore. They would otherwise skip all
  * events up to their old revision. It also runs periodically, because a proxy keeps its clients' streams open through a restore.
  * The same reads find the streams whose member has stalled.
  *
@@ -55,6 +55,17 @@ public final class RevisionCheck {
                 + ", as it does after a restore; the keys must be read again");
     }
 
+    /** A proxy may leave the ID out. */
+    public static boolean isOtherCluster(long known, ResponseHeader header) {
+        return known != 0 && header.getClusterId() != 0 && header.getClusterId() != known;
+    }
+
+    public static Status otherCluster(long known, ResponseHeader header) {
+        return Status.ABORTED.withDescription("the cluster's ID has changed from " + Long.toHexString(known) + " to "
+                + Long.toHexString(header.getClusterId())
+                + ", as it does after a restore; the keys must be read again");
+    }
+
     void watchersChanged() {
         if (watchers.isEmpty()) {
             next.cancel();
@@ -83,6 +94,7 @@ public final class RevisionCheck {
         // meanwhile.
         List<Watcher> checked = List.copyOf(watchers);
         long[] passed = checked.stream().mapToLong(Watcher::passedRevision).toArray();
+        long[] clusters = checked.stream().mapToLong(Watcher::clusterId).toArray();
         if (checked.isEmpty()) {
             watchersChanged();
             return;
@@ -99,7 +111,7 @@ public final class RevisionCheck {
                     reading = false;
                     if (failure == null) {
                         refusalsInARow = 0;
-                        compare(checked, passed, response.getHeader().getRevision());
+                        compare(checked, passed, clusters, response.getHeader());
                         checkStreams(response.getHeader());
                     } else {
                         failures++;
@@ -130,10 +142,13 @@ public final class RevisionCheck {
         }
     }
 
-    private void compare(List<Watcher> checked, long[] passed, long revision) {
+    private void compare(List<Watcher> checked, long[] passed, long[] clusters, ResponseHeader header) {
+        long revision = header.getRevision();
         for (int i = 0; i < passed.length; i++) {
             if (revision < passed[i]) {
                 checked.get(i).fail(wentBackwards(passed[i], revision));
+            } else if (isOtherCluster(clusters[i], header)) {
+                checked.get(i).fail(otherCluster(clusters[i], header));
             }
         }
         List.copyOf(interested).forEach(action -> action.accept(revision));

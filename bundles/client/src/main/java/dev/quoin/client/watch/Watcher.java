@@ -3,6 +3,7 @@ package dev.quoin.client.watch;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.keys.Namespace;
 import dev.quoin.common.errors.SafeCaller;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
@@ -42,6 +43,7 @@ public final class Watcher {
 
     int tokenRenewals;
     boolean wantsProgress;
+    private long clusterId;
     private long nextRevision;
     private long storeRevision;
     private long startRevision;
@@ -122,7 +124,25 @@ public final class Watcher {
         return request.toBuilder().clearWatchId().setStartRevision(nextRevision).build();
     }
 
+    /** The cluster in whose history the position is; 0 until a response has named it. */
+    long clusterId() {
+        return clusterId;
+    }
+
+    /** Ends the watcher if the response is another cluster's, whose revisions mean something else. */
+    private boolean endsAt(ResponseHeader header) {
+        if (RevisionCheck.isOtherCluster(clusterId, header)) {
+            fail(RevisionCheck.otherCluster(clusterId, header));
+            return true;
+        }
+        clusterId = clusterId == 0 ? header.getClusterId() : clusterId;
+        return false;
+    }
+
     void created(WatchResponse response) {
+        if (endsAt(response.getHeader())) {
+            return;
+        }
         long revision = response.getHeader().getRevision();
         if (revision < passedRevision()) {
             // Either this member lags, or the store was restored.
@@ -147,6 +167,9 @@ public final class Watcher {
     }
 
     void received(WatchResponse response) {
+        if (endsAt(response.getHeader())) {
+            return;
+        }
         long revision = response.getHeader().getRevision();
         storeRevision = Math.max(storeRevision, revision);
         if (response.getFragment()) {

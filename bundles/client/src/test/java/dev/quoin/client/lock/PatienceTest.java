@@ -53,4 +53,13 @@ final class PatienceTest {
         assertThat(Patience.forHolder(SECOND - 1, 0).isBrief()).isTrue();
         assertThat(Patience.forHolder(SECOND, 0).isBrief()).isFalse();
     }
+
+    @Test
+    void anAttemptThatHasNotSeenAHolderIsUnanswered() {
+        Patience patience = Patience.atMost(0);
+        assertThat(patience.unanswered()).isPresent();
+        patience.foundAnother();
+        assertThat(patience.unanswered()).isEmpty();
+        assertThat(Patience.atMost(1).unanswered()).isEmpty();
+    }
 }

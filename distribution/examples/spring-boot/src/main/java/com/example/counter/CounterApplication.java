@@ -2,6 +2,7 @@ package com.example.counter;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.Ownership;
+import io.grpc.StatusRuntimeException;
 import java.security.Security;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -53,7 +54,7 @@ public class CounterApplication {
         }
     }
 
-    @ExceptionHandler({CompletionException.class, TimeoutException.class})
+    @ExceptionHandler({CompletionException.class, StatusRuntimeException.class, TimeoutException.class})
     @ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
     String unavailable(Exception failure) {
         return failure.getMessage();

@@ -83,7 +83,8 @@ final class RecipeCallers {
                 attempt.get();
             }
         } catch (ExecutionException | InterruptedException e) {
-            mischief.check(e.toString().contains("was lost while"), "a mutex threw " + e);
+            String text = e.toString();
+            mischief.check(text.contains("was lost while") || text.contains("has not answered"), "a mutex threw " + e);
         }
     }
 
