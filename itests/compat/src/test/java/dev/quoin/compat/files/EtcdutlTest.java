@@ -1,8 +1,5 @@
 package dev.quoin.compat.files;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.quoin.itests.support.Program;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -12,10 +9,12 @@ import dev.quoin.itests.support.EtcdLevel;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/etcdutl} on Quoin's directories, and Quoin on what it writes. */
 class EtcdutlTest {

@@ -121,7 +121,8 @@ final class BackupCommand extends OfflineCommand {
         } else {
             database.clearMembers();
         }
-        // The commit index on disk is written late, and --force-new-cluster would discard acknowledged entries after it.
+        // The commit index on disk is written late, and --force-new-cluster would discard acknowledged entries after
+        // it.
         long commit = StoppedMember.mark(start).index() + log.entries().size();
         if (!withV3) {
             database.putMeta(StoreSchema.CONSISTENT_INDEX, Schema.number(commit));

@@ -1,10 +1,9 @@
 package dev.quoin.ctl.etcdutl;
 
-import dev.quoin.api.wal.WalException;
-import java.util.Optional;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
+import dev.quoin.api.wal.WalException;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

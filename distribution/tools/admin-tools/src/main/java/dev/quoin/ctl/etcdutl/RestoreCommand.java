@@ -1,10 +1,8 @@
 package dev.quoin.ctl.etcdutl;
 
-import dev.quoin.common.datadir.DataLayout;
-import dev.quoin.api.wal.WalException;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.wal.WalException;
+import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
@@ -14,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,7 +31,9 @@ final class RestoreCommand extends OfflineCommand {
     /** In the new data directory, whose disk has room for the data. */
     private static final String SCRATCH = DataLayout.MEMBER + ".replay";
 
-    @Parameters(paramLabel = "FILE", description = "The snapshot file to restore, or a stopped member's data directory.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The snapshot file to restore, or a stopped member's data directory.")
     private List<Path> files = new ArrayList<>();
 
     @Option(
@@ -79,8 +81,9 @@ final class RestoreCommand extends OfflineCommand {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "Raise the revision by N; needs --mark-compacted. With neither option, the revision is raised by "
-                    + DEFAULT_BUMP + " and marked as compacted. 0 keeps the revision and the history.")
+            description =
+                    "Raise the revision by N; needs --mark-compacted. With neither option, the revision is raised by "
+                            + DEFAULT_BUMP + " and marked as compacted. 0 keeps the revision and the history.")
     private @Nullable Long bumpOption;
 
     @Option(
@@ -103,7 +106,8 @@ final class RestoreCommand extends OfflineCommand {
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = OfflineMember.at(data, optional(walDirectory));
         if (Files.isRegularFile(data)
-                || !List.of(NewDirectory.PART, SCRATCH).containsAll(member.disk().list(data))) {
+                || !List.of(NewDirectory.PART, SCRATCH)
+                        .containsAll(member.disk().list(data))) {
             throw new CommandException("data-dir \"" + data + "\" not empty or could not be read");
         }
         if (member.disk().exists(member.walDirectory())) {
@@ -174,7 +178,8 @@ final class RestoreCommand extends OfflineCommand {
             boolean existed = target.disk().exists(target.dataDirectory());
             target.disk().createDirectories(scratch);
             if (!existed) {
-                target.disk().syncDirectory(scratch.toAbsolutePath().resolve("../..").normalize());
+                target.disk()
+                        .syncDirectory(scratch.toAbsolutePath().resolve("../..").normalize());
             }
             return scratch;
         };
@@ -195,7 +200,10 @@ final class RestoreCommand extends OfflineCommand {
     }
 
     private boolean hasSeveralMembers() throws CommandException {
-        return OfflineMember.newCluster(name, initialCluster, peerUrls, token).bootstrapEntries().size() > 1;
+        return OfflineMember.newCluster(name, initialCluster, peerUrls, token)
+                        .bootstrapEntries()
+                        .size()
+                > 1;
     }
 
     private EditedDatabase edit(StoredState state, long bump) throws IOException, CommandException {
