@@ -80,6 +80,42 @@ class CommandsTest {
     }
 
     @Test
+    void aProgramAndItsChildrenAreStoppedWhenTheKeyIsDeleted(@TempDir Path directory) throws IOException {
+        Run holder = lockWithStubbornChild(source.endpoint(), "taken", directory);
+        run("del taken/ --prefix").result();
+        assertThat(holder.code()).isEqualTo(Exit.ERROR);
+        assertThat(holder.err()).contains("the program was stopped");
+        assertThat(run("lock taken -- " + stillBeating(directory)).code()).isZero();
+    }
+
+    @Test
+    void aProgramIsStoppedBeforeItsLeaseCanExpire(@TempDir Path directory) throws IOException {
+        try (TcpRelay relay = new TcpRelay(source.clientPort())) {
+            Run holder = lockWithStubbornChild(relay.url(), "cut", directory);
+            relay.cut();
+            assertThat(run("lock cut -- " + stillBeating(directory)).code()).isZero();
+            assertThat(holder.code()).isEqualTo(Exit.ERROR);
+        }
+    }
+
+    /** The child ignores SIGTERM, and keeps creating the file {@code beat}. */
+    private static Run lockWithStubbornChild(String endpoint, String name, Path directory) throws IOException {
+        Path script = Files.writeString(
+                directory.resolve("program"),
+                "(trap '' TERM; while [ -d %1$s ]; do : >%1$s/beat; sleep 0.05; done) & wait\n".formatted(directory));
+        Run holder = Run.of(endpoint, "lock --ttl 4 " + name + " sh " + script);
+        eventually(() -> assertThat(directory.resolve("beat")).exists());
+        return holder;
+    }
+
+    /** A program that fails if that child still runs. */
+    private static String stillBeating(Path directory) throws IOException {
+        return "sh "
+                + Files.writeString(
+                        directory.resolve("check"), "cd %s; rm beat; sleep 0.3; [ ! -e beat ]\n".formatted(directory));
+    }
+
+    @Test
     void warnsOfAUserWhereAuthenticationIsOff() {
         Run get = run("get absent --user root:secret");
         assertThat(get.result()).isEmpty();
@@ -138,6 +174,42 @@ class CommandsTest {
         mirror.interrupt();
         assertThat(mirror.err()).contains("copying again");
         assertThat(Run.of(destination.endpoint(), "get unrelated").result()).isEqualTo("unrelated\nkept\n");
+    }
+
+    @Test
+    void aMirrorDeletesOnlyWhatItWrote() {
+        String command = "make-mirror --prefix shared/ --resume-key at --max-txn-ops 3 " + destination.endpoint();
+        Run.of(destination.endpoint(), "put shared/before 1").result();
+        List.of("shared/gone", "shared/taken-over", "shared/z").forEach(CommandsTest::put);
+        Run mirror = run(command);
+        eventually(() -> assertThat(keysAtDestination("at")).contains("at"));
+        mirror.interrupt();
+
+        Run.of(destination.endpoint(), "put shared/between 1").result();
+        Run.of(destination.endpoint(), "put shared/taken-over 2").result();
+        run("del shared/ --prefix").result();
+        run("compaction " + put("shared/new")).result();
+        mirror = run(command);
+        eventually(() -> assertThat(keysAtDestination("at.written/")).containsExactly("at.written/shared/new"));
+        mirror.interrupt();
+        assertThat(keysAtDestination("shared/"))
+                .containsExactly("shared/before", "shared/between", "shared/new", "shared/taken-over");
+
+        String position = Run.of(destination.endpoint(), "get at --print-value-only")
+                .result()
+                .strip();
+        Run.of(destination.endpoint(), "put at " + position + "000").result();
+        Run ahead = run(command);
+        assertThat(ahead.code()).isEqualTo(Exit.ERROR);
+        assertThat(ahead.err()).contains("behind the mirror's position");
+    }
+
+    private static List<String> keysAtDestination(String prefix) {
+        return Run.of(destination.endpoint(), "get --prefix --keys-only " + prefix)
+                .result()
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
     }
 
     @Test

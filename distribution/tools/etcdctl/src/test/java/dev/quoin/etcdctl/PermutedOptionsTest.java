@@ -60,7 +60,7 @@ class PermutedOptionsTest {
 
     /** They reach the same end by other requests. */
     private static final Set<String> OWN_REQUESTS =
-            Set.of("make-mirror", "check datascale", "check perf", "elect", "endpoint health");
+            Set.of("make-mirror", "check datascale", "check perf", "elect", "endpoint health", "snapshot save");
 
     private static RecordingServer server;
     private static Path directory;

@@ -10,6 +10,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,9 @@ final class NativeProcess {
      * @param inherited the numbers of the descriptors to keep open, besides standard output and error
      * @throws LinkageError where no native code can be loaded
      */
-    static int run(List<String> command, List<String> environment, List<String> inherited) throws IOException {
+    static int run(
+            List<String> command, List<String> environment, List<String> inherited, Consumer<ProcessHandle> started)
+            throws IOException {
         Calls libc = Native.load("c", Calls.class);
         int[] id = new int[1];
         try (Memory actions = new Memory(ACTIONS_BYTES);
@@ -72,6 +75,7 @@ final class NativeProcess {
                 throw new IOException("Cannot run program \"" + command.get(0) + "\": " + libc.strerror(error));
             }
         }
+        ProcessHandle.of(id[0]).ifPresent(started);
         int[] status = new int[1];
         while (libc.waitpid(id[0], status, 0) < 0) {
             int error = Native.getLastError();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs a program for {@code lock}, {@code watch} and the commands on files, with the environment that etcdctl was given. */
@@ -19,7 +20,8 @@ final class Program {
     private Program() {}
 
     /** Returns the exit code. */
-    static int run(Terminal terminal, List<String> command, Map<String, String> more) throws IOException {
+    static int run(Terminal terminal, List<String> command, Map<String, String> more, Consumer<ProcessHandle> started)
+            throws IOException {
         List<String> inherited = Stream.of(terminal.variable(DESCRIPTORS).split(" ", -1))
                 .filter(number -> number.matches("[3-9]|[1-9]\\d+"))
                 .toList();
@@ -28,7 +30,7 @@ final class Program {
                 .anyMatch(Utf8::isEscape);
         if (terminal.endsProcess() && (binary || !inherited.isEmpty()) && SystemFiles.hasProc()) {
             try {
-                return NativeProcess.run(command, rawEnvironment(more), inherited);
+                return NativeProcess.run(command, rawEnvironment(more), inherited, started);
             } catch (LinkageError e) {
                 terminal.warn("Warning: the program gets only the standard descriptors, and arguments in UTF-8: "
                         + e.getMessage() + "; set QUOIN_ETCDCTL_OPTS=-Djna.tmpdir=DIR to a writable directory");
@@ -41,8 +43,11 @@ final class Program {
                                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                         : builder.redirectErrorStream(true))
                 .start();
+        started.accept(child.toHandle());
         child.getOutputStream().close();
-        terminal.write(ByteString.readFrom(child.getInputStream()));
+        if (!terminal.endsProcess()) {
+            terminal.write(ByteString.readFrom(child.getInputStream()));
+        }
         return child.onExit().join().exitValue();
     }
 

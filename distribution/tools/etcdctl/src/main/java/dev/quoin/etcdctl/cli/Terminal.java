@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The standard streams, environment and signals of one run. */
@@ -280,9 +281,14 @@ public final class Terminal {
 
     /** Runs a program with more variables and this terminal's output, and returns its exit code. */
     public int execute(List<String> command, Map<String, String> more) {
+        return execute(command, more, program -> {});
+    }
+
+    /** The same, and tells of the program's process when it has started. */
+    public int execute(List<String> command, Map<String, String> more, Consumer<ProcessHandle> started) {
         flush();
         try {
-            return Program.run(this, command, more);
+            return Program.run(this, command, more, started);
         } catch (IOException | IllegalArgumentException e) {
             throw Exit.error(Exit.ERROR, "exec: " + e.getMessage());
         }

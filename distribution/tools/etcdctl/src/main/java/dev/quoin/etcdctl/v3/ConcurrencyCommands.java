@@ -12,7 +12,6 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +91,7 @@ final class ConcurrencyCommands {
             List<String> program) {
         Lease lease = session.await(session.client().lease(ttl));
         CompletableFuture<Boolean> interrupted = session.terminal.trapSignals();
+        LockGuard guard = null;
         try {
             CompletableFuture<Ownership> acquired = acquire.apply(lease);
             if (!(session.await(CompletableFuture.anyOf(acquired, interrupted)) instanceof Ownership owner)) {
@@ -103,29 +103,27 @@ final class ConcurrencyCommands {
             if (held.getKvsCount() == 0) {
                 throw Exit.error(Exit.ERROR, "lock lost on init");
             }
+            guard = LockGuard.start(owner, ttl);
             if (program.isEmpty()) {
                 session.kvOutput.print(held, false);
-                CompletableFuture<Void> lost = new CompletableFuture<>();
-                owner.onLost(reason -> lost.completeExceptionally(Exit.error(Exit.ERROR, "session expired")));
-                session.await(CompletableFuture.anyOf(interrupted, lost));
+                guard.holdUntil(interrupted);
                 return;
             }
-            // As in etcd, the program is not stopped.
-            owner.onLost(reason -> {
-                if (reason.getCode() != Status.Code.CANCELLED) {
-                    session.terminal.warn(
-                            "Warning: the lock was lost while the program is running: " + reason.getDescription());
-                }
-            });
             String revision = Long.toString(held.getHeader().getRevision());
-            int code = session.terminal.execute(
-                    program, Map.of("ETCD_LOCK_KEY", Utf8.text(owner.key()), "ETCD_LOCK_REV", revision));
+            int code = guard.run(
+                    session.terminal,
+                    program,
+                    Map.of("ETCD_LOCK_KEY", Utf8.text(owner.key()), "ETCD_LOCK_REV", revision));
             if (code != 0) {
                 throw Exit.error(session.level >= 5 ? code : Exit.ERROR, "exit status " + code);
             }
         } finally {
-            // If this fails, the lease expires by itself.
-            lease.revoke().handle((response, failure) -> true).join();
+            if (guard != null && guard.isCutOff()) {
+                lease.close();
+            } else {
+                // If this fails, the lease expires by itself.
+                lease.revoke().handle((response, failure) -> true).join();
+            }
         }
     }
 }

@@ -9,16 +9,17 @@ import dev.quoin.etcdctl.cli.Command;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.etcdctl.cli.Utf8;
-import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,13 @@ final class Mirror {
     /** Where the destination keeps the last source revision that it has whole; empty for nowhere. */
     private final ByteString resumeKey;
 
+    private final MirrorRecords records;
+
+    /** Follows the changes of a revision, so that those still fit into one transaction. */
+    private final List<RequestOp> recordChanges = new ArrayList<>();
+
+    private boolean keepsRecords;
+
     private final long opsMax;
     private final AtomicLong total = new AtomicLong();
     private final TxnRequest.Builder batch = TxnRequest.newBuilder();
@@ -64,6 +72,7 @@ final class Mirror {
                 !arguments.on("no-dest-prefix") && arguments.text("dest-prefix").isEmpty();
         this.destinationPrefix = samePrefix ? prefix : Utf8.bytes(arguments.text("dest-prefix"));
         this.resumeKey = Utf8.bytes(arguments.text("resume-key"));
+        this.records = new MirrorRecords(resumeKey);
         this.opsMax = Math.max(1, arguments.number("max-txn-ops"));
         // After the prompts for passwords, which a signal must still end.
         session.client();
@@ -86,7 +95,7 @@ final class Mirror {
                         "resume-key",
                         "",
                         "Key at the destination in which to record progress, so that a restarted mirror resumes."
-                                + " Keys under the destination" + " prefix that the source lacks are then deleted."),
+                                + " The keys that the mirror has written are recorded under KEY.written/."),
                 Option.value("dest-cert", "", "Client certificate file for the destination."),
                 Option.value("dest-key", "", "Client key file for the destination."),
                 Option.value("dest-cacert", "", "File of the CA certificates used to verify the destination."),
@@ -97,11 +106,19 @@ final class Mirror {
     }
 
     private void run() {
-        long cluster = read(session.client(), Keys.rangeOfPrefix(prefix).setCountOnly(true))
-                .getHeader()
-                .getClusterId();
-        String source = Long.toHexString(cluster) + ":";
+        ResponseHeader header = read(
+                        session.client(), Keys.rangeOfPrefix(prefix).setCountOnly(true))
+                .getHeader();
+        String source = Long.toHexString(header.getClusterId()) + ":";
         long revision = session.arguments.has("rev") ? session.arguments.number("rev") - 1 : position(source);
+        if (!session.arguments.has("rev") && revision > header.getRevision()) {
+            throw Exit.error(
+                    Exit.ERROR,
+                    "the source is at revision " + header.getRevision() + ", behind the mirror's position " + revision
+                            + ", so it has lost writes that the destination has; nothing was changed. To copy the"
+                            + " source as it is now, delete the resume key at the destination");
+        }
+        keepsRecords = !resumeKey.isEmpty() && mayKeepRecords();
         ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
         Future<?> unused = reports.scheduleAtFixedRate(
                 () -> {
@@ -119,6 +136,30 @@ final class Mirror {
             reports.shutdownNow();
         }
         throw Exit.plain(Exit.SIGNALED, "");
+    }
+
+    /** Deleting a key that cannot exist tests the permission to write, and changes nothing. */
+    private boolean mayKeepRecords() {
+        TxnRequest probe = TxnRequest.newBuilder()
+                .addSuccess(records.forget(ByteString.EMPTY))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestRange(Keys.rangeOfPrefix(records.prefix()).setCountOnly(true)))
+                .build();
+        boolean permitted = session.outlast(
+                "the destination",
+                () -> destination
+                        .txn(probe)
+                        .thenApply(response -> true)
+                        .exceptionallyCompose(
+                                failure -> Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED
+                                        ? CompletableFuture.completedFuture(false)
+                                        : CompletableFuture.failedFuture(failure)),
+                interrupted);
+        if (!permitted) {
+            session.terminal.warn("Warning: the mirror cannot record which keys it writes, so a new copy deletes none;"
+                    + " let --dest-user read and write the prefix " + Keys.quoted(records.prefix()));
+        }
+        return permitted;
     }
 
     /** The revision to resume after, or 0. A position is valid only for the cluster that it was written for. */
@@ -151,6 +192,7 @@ final class Mirror {
                         .setRangeEnd(after(last))
                         .setRevision(revision);
                 read(session.client(), values).getKvsList().forEach(this::put);
+                addRecordChanges();
                 session.terminal.progress("copying " + count + " keys", total.get() - before, count);
             }
             ByteString next = page.getMore() ? after(names.get(names.size() - 1)) : null;
@@ -167,25 +209,30 @@ final class Mirror {
         return revision;
     }
 
+    /** Deletes the keys of a range that the mirror has written, and that the source no longer has. */
     private void deleteStale(ByteString from, ByteString end, List<ByteString> sourceKeys) {
-        if (resumeKey.isEmpty()) {
+        if (!keepsRecords) {
             return;
         }
         Set<ByteString> kept = sourceKeys.stream().map(this::mapped).collect(Collectors.toSet());
-        RangeRequest.Builder keys = RangeRequest.newBuilder()
-                .setKey(from.isEmpty() ? Keys.UNBOUNDED : from)
-                .setRangeEnd(end)
-                .setKeysOnly(true)
-                .setLimit(KEYS_PER_PAGE);
+        RangeRequest.Builder written =
+                records.range(from, end).setKeysOnly(true).setLimit(KEYS_PER_PAGE);
         RangeResponse page;
         do {
-            page = read(destination, keys);
-            for (KeyValue kv : page.getKvsList()) {
-                if (!kept.contains(kv.getKey())) {
-                    delete(kv.getKey());
+            page = read(destination, written);
+            for (KeyValue record : page.getKvsList()) {
+                if (!kept.contains(records.keyOf(record))) {
+                    // The operation within a nested transaction counts too.
+                    if (batch.getSuccessCount() + 2 >= opsMax) {
+                        flush();
+                    }
+                    add(records.deleteIfUnchanged(record));
+                    add(records.forget(records.keyOf(record)));
+                    total.incrementAndGet();
                 }
-                keys.setKey(after(kv.getKey()));
+                written.setKey(after(record.getKey()));
             }
+            flush();
         } while (page.getMore());
     }
 
@@ -220,21 +267,34 @@ final class Mirror {
 
     private void put(KeyValue kv) {
         ByteString key = mapped(kv.getKey());
-        if (!key.equals(resumeKey) && !key.isEmpty()) {
+        if (isMirrored(key)) {
             add(RequestOp.newBuilder()
                     .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(kv.getValue()))
                     .build());
+            if (keepsRecords) {
+                recordChanges.add(records.remember(key));
+            }
             total.incrementAndGet();
         }
     }
 
     private void delete(ByteString key) {
-        if (!key.equals(resumeKey) && !key.isEmpty()) {
-            add(RequestOp.newBuilder()
-                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-                    .build());
+        if (isMirrored(key)) {
+            add(MirrorRecords.deletion(key));
+            if (keepsRecords) {
+                recordChanges.add(records.forget(key));
+            }
             total.incrementAndGet();
         }
+    }
+
+    private boolean isMirrored(ByteString key) {
+        return !key.isEmpty() && (resumeKey.isEmpty() || !(key.equals(resumeKey) || key.startsWith(records.prefix())));
+    }
+
+    private void addRecordChanges() {
+        recordChanges.forEach(this::add);
+        recordChanges.clear();
     }
 
     private void add(RequestOp op) {
@@ -247,6 +307,7 @@ final class Mirror {
 
     /** The position is written with the last changes that it covers, or after them. */
     private void commit(String position) {
+        addRecordChanges();
         if (!resumeKey.isEmpty()) {
             add(RequestOp.newBuilder()
                     .setRequestPut(PutRequest.newBuilder().setKey(resumeKey).setValue(Keys.of(position)))

@@ -52,8 +52,11 @@ final class SnapshotCommands {
                         "skip-hash-check",
                         "Do not verify the snapshot's hash; required for a file copied from a data directory."),
                 Option.value(
-                        "bump-revision", "1000000000", "Add this number to the snapshot's revision; if given, it requires --mark-compacted. 0 keeps the revision."),
-                Option.value("source-wal-dir", "", "The WAL of the data directory that is restored, if it is elsewhere."),
+                        "bump-revision",
+                        "1000000000",
+                        "Add this number to the snapshot's revision; if given, it requires --mark-compacted. 0 keeps the revision."),
+                Option.value(
+                        "source-wal-dir", "", "The WAL of the data directory that is restored, if it is elsewhere."),
                 Option.flag("mark-compacted", "Mark the revision set by --bump-revision as compacted."),
                 Option.value("initial-memory-map-size", "0", "Ignored: it tunes etcd's database."));
         List<Option> migrate = List.of(
@@ -99,6 +102,7 @@ final class SnapshotCommands {
                     "snapshot must be requested to one selected node, not multiple "
                             + GoText.list(session.endpoints()));
         }
+        CatchUp.await(session);
         Path file = Path.of(session.arguments.get(0)).toAbsolutePath();
         Path part = Path.of(file + ".part");
         StringBuilder version = new StringBuilder();
