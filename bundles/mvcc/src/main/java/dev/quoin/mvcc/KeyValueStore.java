@@ -119,6 +119,7 @@ final class KeyValueStore implements MvccStore {
                 new LeaseTable(clock, meterSource, options.minLeaseTtlSeconds(), options.persistLeaseCheckpoints());
         Recovery recovery = new Recovery(store, revisions, leases, new RebuildProgress(clock));
         long unfinished = recovery.run(sources);
+        recovery.checkCompactedRevision(options.keepTombstoneAtCompaction());
         KeyIndex index = recovery.index();
         MvccMeters meters = new MvccMeters(meterSource);
         meters.observe(meterSource, revisions, index, store);

@@ -82,6 +82,28 @@ final class Recovery {
         return scheduled > finished ? scheduled : 0;
     }
 
+    /**
+     * Notes whether the last compaction may have deleted events of its own revision. Nothing records that, so it is assumed where
+     * compactions do not keep such deletions. Elsewhere it shows only in a revision without records, which an earlier level has left.
+     */
+    void checkCompactedRevision(boolean keepsTombstones) throws BackendException {
+        long compacted = revisions.compacted;
+        // Revision 1 is the empty store.
+        if (compacted > 1 && !(keepsTombstones && hasRecord(compacted))) {
+            revisions.incomplete = compacted;
+        }
+    }
+
+    private boolean hasRecord(long revision) throws BackendException {
+        try (BackendSnapshot records = store.pin();
+                BackendSnapshot.Cursor cursor = records.scan(
+                        Bucket.KEY,
+                        RevisionKey.encode(revision, 0, false),
+                        RevisionKey.encode(revision + 1, 0, false))) {
+            return cursor.next();
+        }
+    }
+
     /** Returns the index that {@link #run} has rebuilt. */
     KeyIndex index() {
         return index;

@@ -12,7 +12,7 @@ final class Revisions {
     /** Revision of the last compaction that has begun to delete, or -1. Pinned ranges and watchers hold it below {@link #compacted}. */
     volatile long reclaimed = -1;
 
-    /** Revision of the last compaction that deletes records of that very revision, or -1. It is set before they are deleted. */
+    /** Revision of the last compaction that may delete records of that very revision, or -1. It is set before they are deleted. */
     volatile long incomplete = -1;
 
     /** Whether the key index was released, so that no revision can be read any more. */

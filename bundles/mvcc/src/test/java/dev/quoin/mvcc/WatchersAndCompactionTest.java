@@ -76,6 +76,25 @@ class WatchersAndCompactionTest {
         assertThat(client.compacted).isEqualTo(compacted);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, , 0, 4", "false, false, 0, 4", "false, true, 0, 4", "true, , 50, 0", "true, true, 50, 0"})
+    void aWatcherThatStartsAtACompactedDeletionGetsItOrIsCanceled(
+            boolean keepTombstone, Boolean keepAfterRestart, int events, long compacted) throws Exception {
+        afterLargeDeletion(keepTombstone);
+        catchUp();
+        assertThat(compact(DELETION)).isCompleted();
+        if (keepAfterRestart != null) {
+            mvcc.close();
+            open(keepAfterRestart);
+        }
+        Client client = new Client(DELETION);
+        Client later = new Client(DELETION + 1);
+        catchUp();
+        assertThat(client.events).hasSize(events);
+        assertThat(client.compacted).isEqualTo(compacted);
+        assertThat(later.compacted).isZero();
+    }
+
     @Test
     void aNewWatcherGetsNothingOfWhatIsKeptForOthers() throws Exception {
         afterLargeDeletion(true);

@@ -22,9 +22,7 @@ final class Handover {
             return false;
         }
         long needed = watcher.needed();
-        // As in etcd 3.4, a client may start at a revision that was compacted before, and gets what is left of it.
-        boolean incomplete = needed > watcher.compactedAtStart && history.isIncomplete(needed);
-        if (incomplete || needed < Math.max(watcher.compactedAtStart, history.reclaimedRevision())) {
+        if (history.isIncomplete(needed) || needed < Math.max(watcher.compactedAtStart, history.reclaimedRevision())) {
             hub.endAsCompacted(watcher, Math.max(history.compactRevision(), needed + 1));
             return false;
         }

@@ -23,7 +23,7 @@ public interface History {
      */
     long reclaimedRevision();
 
-    /** Returns whether the compaction at this revision deletes events of the revision itself, as it does with deletions at level 3.4. */
+    /** Returns whether the compaction at this revision may have deleted events of the revision itself, as it does with deletions at level 3.4. */
     boolean isIncomplete(long revision);
 
     /** Whether the whole store has failed permanently, which stops the member, or is about to be replaced. */
