@@ -45,6 +45,9 @@ public final class HeapLimit {
 
     static final int ALARM_BYTES = 64;
 
+    /** A v2 tree of up to this size is not held to the room that is left. */
+    private static final long SMALL_TREE_BYTES = 1 << 20;
+
     /** The {@link #usedShare} from which the limit is {@link #nearlyReached}. */
     public static final double NEARLY_REACHED = 7 / 8.0;
 
@@ -149,6 +152,18 @@ public final class HeapLimit {
                         * (dependencies.tree().get().heapBytes()
                                 + dependencies.accounts().get().heapBytes())
                 + (long) ALARM_BYTES * dependencies.alarms().get(AlarmType.NONE).size();
+    }
+
+    /**
+     * Whether the v2 tree may grow by these bytes. Authentication does not cover the v2 API, so while it is on, the tree must leave as
+     * much room as it takes. Anonymous writes then never use up the room of the users.
+     */
+    public boolean allowsTreeGrowth(long bytes) {
+        if (!dependencies.accounts().get().enabled()) {
+            return true;
+        }
+        long tree = COPIES * dependencies.tree().get().heapBytes() + bytes;
+        return tree <= Math.max(SMALL_TREE_BYTES, limitBytes - usedBytes() - proposedBytes.get() - bytes);
     }
 
     /** Reserves bytes for a write that is about to be proposed, if they fit beside those of the writes in flight. */

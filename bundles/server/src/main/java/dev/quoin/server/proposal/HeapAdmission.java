@@ -35,7 +35,12 @@ final class HeapAdmission implements Proposals.Admission {
 
     @Override
     public long reserve(Request request, Completion completion) {
-        return reserveOthers(costs.of(request), completion);
+        long bytes = costs.of(request);
+        if (bytes > 0 && !limit.allowsTreeGrowth(bytes)) {
+            refuse(completion);
+            return REFUSED;
+        }
+        return reserveOthers(bytes, completion);
     }
 
     @Override

@@ -25,6 +25,7 @@ import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +48,15 @@ class HeapAdmissionTest {
                     scripted, new FakeMembers().voters(ScriptedLoop.ID).membership, clock, new RecordingMeters())
             .proposals;
     private final List<String> failures = new ArrayList<>();
+    private boolean authenticates;
 
     HeapAdmissionTest() throws IOException {
-        AuthState accounts = AbsentAuthStore.open(state.store).state();
+        AuthState absent = AbsentAuthStore.open(state.store).state();
+        AuthState accounts = (AuthState) Proxy.newProxyInstance(
+                AuthState.class.getClassLoader(),
+                new Class<?>[] {AuthState.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("enabled") ? authenticates : method.invoke(absent, arguments));
         HeapLimit limit = new HeapLimit(
                 new HeapLimit.Dependencies(() -> state.keyValues, () -> 0, () -> tree, () -> accounts, alarms),
                 HEAP_BYTES);
@@ -132,6 +139,25 @@ class HeapAdmissionTest {
         proposeV2("PUT", "/1" + ("/" + "x".repeat(100)).repeat(900));
         assertThat(failures).containsExactly(NO_SPACE);
         assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void withAuthenticationTheV2TreeLeavesHalfOfTheRoomAndRaisesNoAlarm() throws Exception {
+        authenticates = true;
+        fill(2);
+        proposeV2("PUT", "/1/fits");
+        assertThat(failures).isEmpty();
+        tree.set("/1/third", false, "x".repeat(1_500_000), 0, false);
+        proposeV2("PUT", "/1/new");
+        assertThat(failures).containsExactly(NO_SPACE);
+
+        proposeV2("DELETE", "/1/0");
+        propose(entry -> entry.getPutBuilder().setKey(ByteString.copyFromUtf8("k")));
+        authenticates = false;
+        proposeV2("PUT", "/1/new");
+        scripted.settle();
+        assertThat(failures).hasSize(1);
+        assertThat(scripted.raft.proposed).hasSize(4);
     }
 
     /** Each value counts 2 MiB. */
