@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,6 +132,11 @@ final class Endpoint implements AutoCloseable {
     /** The bound addresses of the HTTP-only listeners, in the order peer, client, metrics. */
     List<SocketAddress> httpAddresses() {
         return channels.stream().map(Channel::localAddress).toList();
+    }
+
+    /** See {@link EventLoops#whenRead}. */
+    CompletableFuture<Void> whenRead() {
+        return loops.whenRead();
     }
 
     /** Makes the connected clients connect again. Their requests in flight go on, and the ports stay open. */

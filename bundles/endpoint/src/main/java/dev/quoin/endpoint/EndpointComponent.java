@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.backlog.RequestBacklog;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.PortsOpen;
 import dev.quoin.api.endpoint.ServiceRoles;
@@ -12,6 +13,7 @@ import dev.quoin.common.netty.Gate;
 import io.grpc.BindableService;
 import java.io.Flushable;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -28,13 +30,19 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Keeps the listeners open while services and handlers come and go. A starting member waits for them. */
 @Component(
-        service = {PortsOpen.class, BooleanSupplier.class, CallCounters.class, Flushable.class, EndpointComponent.class
+        service = {
+            PortsOpen.class,
+            BooleanSupplier.class,
+            CallCounters.class,
+            Flushable.class,
+            RequestBacklog.class,
+            EndpointComponent.class
         },
         property = "quoin.role=" + ServiceRoles.PORTS_OPEN,
         immediate = true,
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class EndpointComponent implements PortsOpen, CallCounters, Flushable {
+public final class EndpointComponent implements PortsOpen, CallCounters, Flushable, RequestBacklog {
     private final Gate peers = new Gate();
     private final LiveEndpoint endpoint;
     private final CallScopes scopes;
@@ -73,6 +81,11 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
     @Override
     public void flush() {
         endpoint.drain();
+    }
+
+    @Override
+    public CompletionStage<Void> whenRead() {
+        return endpoint.whenRead();
     }
 
     void reconnectClients() {

@@ -4,10 +4,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +68,27 @@ final class EventLoops implements AutoCloseable {
 
     EventLoopGroup metrics() {
         return metrics;
+    }
+
+    /** Completes when each loop of the client and peer ports has read its connections once more, or when the loops are closed. */
+    CompletableFuture<Void> whenRead() {
+        return CompletableFuture.allOf(Stream.of(client, peer)
+                .flatMap(group -> StreamSupport.stream(group.spliterator(), false))
+                .map(EventLoops::afterNextRead)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A loop reads its connections between two rounds of tasks, and a task that one of them schedules runs in a later round. */
+    private static CompletableFuture<Void> afterNextRead(EventExecutor loop) {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        try {
+            // The listener also hears of a task that is cancelled because the loop closes.
+            loop.execute(
+                    () -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(ran -> read.complete(null)));
+        } catch (RejectedExecutionException closed) {
+            read.complete(null);
+        }
+        return read;
     }
 
     /** The pool for DNS lookups. It rejects a task when its queue is full. */

@@ -16,6 +16,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -48,8 +49,8 @@ final class LiveEndpoint implements AutoCloseable {
     private @Nullable Meters meters;
     private volatile boolean open;
     private volatile boolean failed;
-    /** Confined to the worker thread. */
-    private @Nullable Endpoint endpoint;
+    /** Only the worker thread writes it. */
+    private volatile @Nullable Endpoint endpoint;
 
     /**
      * @param peers the gate that incoming peer connections pass
@@ -137,6 +138,12 @@ final class LiveEndpoint implements AutoCloseable {
             meters = null;
             applyMeters();
         }
+    }
+
+    /** Completes when the open ports have been read once more. */
+    CompletableFuture<Void> whenRead() {
+        Endpoint open = endpoint;
+        return open == null ? CompletableFuture.completedFuture(null) : open.whenRead();
     }
 
     /** Makes the connected clients connect again. Does not wait. */

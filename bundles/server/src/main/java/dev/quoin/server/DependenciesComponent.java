@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.backlog.RequestBacklog;
 import dev.quoin.api.deploy.DeploymentGate;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.env.Clock;
@@ -27,6 +28,7 @@ import dev.quoin.server.access.filter.FilterChain;
 import dev.quoin.server.access.filter.FrameworkBundles;
 import dev.quoin.server.access.login.Authenticators;
 import dev.quoin.server.concurrent.ThreadExecutors;
+import dev.quoin.server.config.BoundBacklog;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.providers.FrameworkProviders;
@@ -58,6 +60,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class DependenciesComponent implements CallCounters, FilterTrial {
 
     private final RelayedMeters meters = new RelayedMeters();
+    private final BoundBacklog backlog = new BoundBacklog();
     private final FilterChain filters;
     private final Authenticators authenticators;
     private final MemberDependencies dependencies;
@@ -112,7 +115,8 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
                 auth == null ? null : core.fence(AuthStores.class, auth),
                 discovery,
                 filters,
-                authenticators);
+                authenticators,
+                backlog);
     }
 
     /** Dynamic, so that starting or stopping the metrics bundle does not restart the member. */
@@ -126,6 +130,15 @@ public final class DependenciesComponent implements CallCounters, FilterTrial {
 
     void unbindMeters(Meters bound) {
         meters.unbind(bound);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindBacklog(RequestBacklog bound) {
+        backlog.bind(bound);
+    }
+
+    void unbindBacklog(RequestBacklog bound) {
+        backlog.unbind(bound);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, updated = "bindFilter")

@@ -309,6 +309,7 @@ final class LogOnDiskTest {
                 own.auth(),
                 own.discovery(),
                 own.filters(),
-                own.authenticators());
+                own.authenticators(),
+                own.backlog());
     }
 }

@@ -35,11 +35,12 @@ public interface Lessor {
     void checkpoint(StoreTxn txn, long id, long remainingSeconds);
 
     /**
-     * Restarts a lease's time to live, if this lessor is the primary.
+     * Restarts a lease's time to live, if this lessor is the primary. That includes a lease whose time has run out:
+     * the caller knows whether it is revoking the lease, and then does not renew it.
      *
      * @return the time to live in seconds, or -1 if this lessor is not the primary, in which case the lease is not
      *     looked up
-     * @throws LeaseNotFoundException if the lease does not exist, or has expired and is waiting to be revoked
+     * @throws LeaseNotFoundException if the lease does not exist
      */
     long renew(long id) throws LeaseNotFoundException;
 

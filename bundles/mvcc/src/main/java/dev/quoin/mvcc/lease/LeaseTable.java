@@ -219,13 +219,11 @@ public final class LeaseTable implements Lessor {
         }
         HeldLease lease = held(id);
         long now = nowMicros();
-        if (lease.expired(now)) {
-            throw new LeaseNotFoundException();
-        }
         long before = lease.expiryMicros;
         lease.renew(now);
-        if (lease.expiryMicros < before) {
-            // The renewal has dropped the extension that a new primary gave, so the lease expires earlier.
+        if (lease.expiryMicros < before || before <= now) {
+            // The lease's entry may be too late now: it is at the extension that a new primary gave, or at the retry
+            // time.
             expiries.enter(id, lease.expiryMicros);
         }
         meters.renewed.increment();

@@ -133,11 +133,12 @@ class LeaseOracleTest {
         Model lease = model.get(id);
         if (!primary) {
             assertThat(ttl).isEqualTo(-1);
-        } else if (lease == null || lease.expiry <= now) {
+        } else if (lease == null) {
             assertThat(ttl).isZero();
         } else {
             assertThat(ttl).isEqualTo(lease.ttl);
             lease.expiry = now + lease.ttl;
+            lease.retry = Long.MIN_VALUE;
         }
     }
 

@@ -71,7 +71,9 @@ class LeaseTableTest {
         world.advance(1);
         assertThat(leases.expired(10)).containsExactly(1L);
         assertThat(leases.lookup(1)).isEqualTo(new Lease(1, 5, -3));
-        assertThatThrownBy(() -> leases.renew(1)).isInstanceOf(LeaseNotFoundException.class);
+        assertThat(leases.renew(1)).isEqualTo(5);
+        world.advance(4);
+        assertThat(leases.expired(10)).isEmpty();
     }
 
     @Test

@@ -46,7 +46,8 @@ public record MemberDependencies(
         @Nullable AuthStores auth,
         DiscoverySource discovery,
         FilterChain filters,
-        Authenticators authenticators) {
+        Authenticators authenticators,
+        BoundBacklog backlog) {
 
     /** Without discovery, request filters and authenticators. */
     public MemberDependencies(
@@ -82,7 +83,8 @@ public record MemberDependencies(
                 auth,
                 new DiscoverySource(),
                 new FilterChain(executors),
-                new Authenticators(executors));
+                new Authenticators(executors),
+                new BoundBacklog());
     }
 
     /** A copy with another {@link MvccStores}. */
@@ -110,6 +112,7 @@ public record MemberDependencies(
                 auth,
                 discovery,
                 filters,
-                authenticators);
+                authenticators,
+                backlog);
     }
 }

@@ -115,6 +115,20 @@ class ManyRenewalsTest {
         }
     }
 
+    @Test
+    void renewalsThatWaitInTheSocketOfAStalledMemberKeepTheirLeases() throws Exception {
+        try (Server member = Server.start(Kind.QUOIN, directory.resolve("member"));
+                Client client = connect(member);
+                OneStream stream = new OneStream(member)) {
+            grant(client, 3_000);
+            member.pause();
+            Await.millis(HOLD_MILLIS);
+            member.resume();
+            assertThat(stream.ended).isNotDone();
+            hold(client, "after a stall that was longer than the time to live");
+        }
+    }
+
     /** An etcd leader takes one HTTP request for each renewal, so the processors limit the number of leases here. */
     @Test
     void aFollowerKeepsThousandsOfLeasesAliveAtAnEtcdLeader() throws Exception {
@@ -169,6 +183,8 @@ class ManyRenewalsTest {
             client = Client.builder()
                     .endpoints(List.of(server.endpoint()))
                     .executor(Runnable::run)
+                    // Like Go's by default, this client stays with a member that has stalled.
+                    .keepAlive(Duration.ZERO, TTL, false)
                     .build();
             var requests = (CallStreamObserver<LeaseKeepAliveRequest>)
                     LeaseGrpc.newStub(client.channel()).leaseKeepAlive(this);

@@ -94,9 +94,10 @@ public final class LeaseCalls {
         if (lease == null) {
             return null;
         }
+        // Clients take a negative time for a lease that is gone, and an overdue one may still be renewed.
         LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                 .setID(request.getID())
-                .setTTL(lease.remainingSeconds())
+                .setTTL(Math.max(0, lease.remainingSeconds()))
                 .setGrantedTTL(lease.ttlSeconds());
         if (request.getKeys()) {
             response.addAllKeys(lessor.keys(request.getID()));

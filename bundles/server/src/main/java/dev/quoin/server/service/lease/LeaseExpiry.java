@@ -1,19 +1,22 @@
 package dev.quoin.server.service.lease;
 
+import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.server.config.BoundBacklog;
 import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.proposal.ReadIndexes;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Revokes expired leases through the log, a bounded number at a time, once it is confirmed that this member leads.
+ * {@link OverdueLeases} says which leases have expired.
  *
  * <p>A revocation is never forwarded to another leader, or proposed again (etcd#15247), because that leader may have
  * renewed the lease.
@@ -26,7 +29,10 @@ public final class LeaseExpiry implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final int REVOKED_AT_ONCE_MAX = 500;
 
-    private final Supplier<Lessor> lessor;
+    private final OverdueLeases overdue;
+    private final BoundBacklog backlog;
+    private final Clock clock;
+    private final AtomicBoolean reading = new AtomicBoolean();
     private final LessorTerm primacy;
     private final Proposals proposals;
     private final ReadIndexes reads;
@@ -35,8 +41,10 @@ public final class LeaseExpiry implements Runnable {
     private final Supplier<InternalRaftRequest.Builder> rootEntry;
 
     /** @param rootEntry starts an entry that may delete any key while authentication is enabled */
-    public LeaseExpiry(
-            Supplier<Lessor> lessor,
+    LeaseExpiry(
+            OverdueLeases overdue,
+            BoundBacklog backlog,
+            Clock clock,
             LessorTerm primacy,
             Proposals proposals,
             ReadIndexes reads,
@@ -44,7 +52,9 @@ public final class LeaseExpiry implements Runnable {
             Supplier<InternalRaftRequest.Builder> rootEntry,
             Meters meters) {
         this.rootEntry = rootEntry;
-        this.lessor = lessor;
+        this.overdue = overdue;
+        this.backlog = backlog;
+        this.clock = clock;
         this.primacy = primacy;
         this.proposals = proposals;
         this.reads = reads;
@@ -60,7 +70,23 @@ public final class LeaseExpiry implements Runnable {
             return;
         }
         checkpoints.proposeDue(term);
-        List<Long> over = lessor.get().expired(REVOKED_AT_ONCE_MAX);
+        if (!overdue.find(REVOKED_AT_ONCE_MAX)) {
+            return;
+        }
+        if (!reading.compareAndSet(false, true)) {
+            revokeAll(term, overdue.chooseWithoutReading(REVOKED_AT_ONCE_MAX));
+            return;
+        }
+        long begunNanos = clock.nanos();
+        backlog.whenRead().thenRun(() -> {
+            reading.set(false);
+            if (primacy.still(term)) {
+                revokeAll(term, overdue.chooseAfterReading(begunNanos, REVOKED_AT_ONCE_MAX));
+            }
+        });
+    }
+
+    private void revokeAll(long term, List<Long> over) {
         if (over.isEmpty()) {
             return;
         }

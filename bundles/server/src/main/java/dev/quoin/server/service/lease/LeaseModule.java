@@ -13,6 +13,7 @@ public final class LeaseModule {
     private final RequestPipeline pipeline;
     private final LessorTerm primacy = new LessorTerm();
     private final LeaseCheckpoints checkpoints;
+    private final Renewals renewals;
     private final RenewalQueue renewalQueue;
     private final Leases service;
     private final LeaseHandler peerHandler;
@@ -23,7 +24,7 @@ public final class LeaseModule {
 
         checkpoints = new LeaseCheckpoints(
                 member::lessor, pipeline.proposals(), member.options().cluster().leaseCheckpoint());
-        Renewals renewals = new Renewals(member::lessor, primacy, pipeline.reads(), checkpoints, member.clock());
+        renewals = new Renewals(member::lessor, primacy, pipeline.reads(), checkpoints, member.clock());
         renewalQueue = new RenewalQueue(
                 member.loop(),
                 member.membership(),
@@ -52,7 +53,9 @@ public final class LeaseModule {
     public void start() {
         pipeline.scheduleEssential("lease renewals", RequestPipeline.POLL_MILLIS, renewalQueue::poll);
         LeaseExpiry expiry = new LeaseExpiry(
-                member::lessor,
+                renewals.overdue(),
+                member.dependencies().backlog(),
+                member.clock(),
                 primacy,
                 pipeline.proposals(),
                 pipeline.reads(),

@@ -1,7 +1,6 @@
 package dev.quoin.server.service.lease;
 
 import dev.quoin.api.env.Clock;
-import dev.quoin.api.mvcc.LeaseNotFoundException;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
@@ -33,6 +32,7 @@ public final class Renewals {
     private final ReadIndexes reads;
     private final LeaseCheckpoints checkpoints;
     private final Clock clock;
+    private final OverdueLeases overdue;
 
     public Renewals(
             Supplier<Lessor> lessor, LessorTerm primacy, ReadIndexes reads, LeaseCheckpoints checkpoints, Clock clock) {
@@ -41,6 +41,12 @@ public final class Renewals {
         this.lessor = lessor;
         this.primacy = primacy;
         this.reads = reads;
+        this.overdue = new OverdueLeases(lessor, clock);
+    }
+
+    /** Returns what decides between these renewals and the expiry of leases. */
+    OverdueLeases overdue() {
+        return overdue;
     }
 
     /**
@@ -102,7 +108,7 @@ public final class Renewals {
     private @Nullable Consumer<@Nullable MemberException> extend(
             long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
         long term = primacy.term();
-        long ttl = term == LessorTerm.NONE ? -1 : renewLocally(id);
+        long ttl = term == LessorTerm.NONE ? -1 : overdue.renew(id);
         if (ttl < 0) {
             return null;
         }
@@ -133,16 +139,7 @@ public final class Renewals {
      */
     private void extendAgainIfSlow(long id, long ttl, long extendedNanos) {
         if (ttl > 0 && clock.nanos() - extendedNanos > TimeUnit.SECONDS.toNanos(ttl) / SLOW_CONFIRMATION_DIVISOR) {
-            renewLocally(id);
-        }
-    }
-
-    /** Renews the lease in this member's lessor, and returns its TTL in seconds, or 0 if the lease does not exist. */
-    private long renewLocally(long id) {
-        try {
-            return lessor.get().renew(id);
-        } catch (LeaseNotFoundException e) {
-            return 0;
+            overdue.renew(id);
         }
     }
 }

@@ -14,7 +14,7 @@
  *       has confirmed that the member still leads. A renewal writes to the log only if it has to clear a lease
  *       checkpoint.
  *   <li>If renewals stop, the leader's {@code LeaseExpiry} proposes the revocation, which is replicated and applied
- *       like a put.
+ *       like a put. {@code OverdueLeases} first waits for renewals that may still be unread.
  * </ol>
  *
  * <h2>Batching</h2>

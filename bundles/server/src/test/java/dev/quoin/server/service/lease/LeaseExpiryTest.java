@@ -12,6 +12,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseCheckpoint;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Outcome;
+import dev.quoin.server.config.BoundBacklog;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.Proposing;
@@ -21,9 +22,13 @@ import dev.quoin.server.proposal.ReadIndexes;
 import dev.quoin.server.proposal.RequestIds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseExpiryTest {
 
@@ -39,6 +44,8 @@ class LeaseExpiryTest {
     private final ReadIndexes reads = new ReadIndexes(
             scripted.loop, new AppliedIndex(0), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, meters);
     private final LessorTerm primacy = new LessorTerm();
+    private final BoundBacklog backlog = new BoundBacklog();
+    private OverdueLeases overdue;
     private KeyValueState state;
     private Lessor lessor;
     private LeaseExpiry expiry;
@@ -49,8 +56,11 @@ class LeaseExpiryTest {
         lessor = state.keyValues.lessor();
         lessor.promote(0);
         primacy.gained(TERM);
+        overdue = new OverdueLeases(() -> lessor, clock);
         expiry = new LeaseExpiry(
-                () -> lessor,
+                overdue,
+                backlog,
+                clock,
                 primacy,
                 proposals,
                 reads,
@@ -79,6 +89,105 @@ class LeaseExpiryTest {
         assertThat(scripted.proposed())
                 .map(request -> request.getLeaseRevoke().getID())
                 .containsExactlyInAnyOrder(7L, 8L);
+    }
+
+    @Test
+    void aRenewalThatWaitedUnreadKeepsItsLeaseAndTheOthersExpire() throws Exception {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        backlog.bind(() -> read);
+        grant(7, 10);
+        grant(8, 10);
+        runFor(20);
+        assertThat(scripted.raft.readContexts).isEmpty();
+        assertThat(overdue.renew(7)).isEqualTo(10);
+        read.complete(null);
+        for (int second = 0; second < 12; second++) {
+            runFor(1);
+            overdue.renew(7);
+        }
+        assertThat(revoked()).containsOnly(8L);
+    }
+
+    @Test
+    void portsThatAreNeverReadDelayARevocationByThirtySeconds() throws Exception {
+        backlog.bind(CompletableFuture::new);
+        grant(7, 10);
+        runFor(39);
+        assertThat(scripted.raft.readContexts).isEmpty();
+        runFor(1);
+        assertThat(revoked()).containsExactly(7L);
+    }
+
+    @Test
+    void leasesOutliveAQueueElsewhereThatDeliversTheirRenewalsEverLater() throws Exception {
+        int leases = 100;
+        for (int id = 1; id <= leases; id++) {
+            grant(id, 5);
+        }
+        // The queue delivers five renewals in 0.7 s, so the last lease is renewed after 14 s.
+        for (int tenth = 1, next = 0; tenth <= 400; tenth++) {
+            clock.pass(Duration.ofMillis(100));
+            for (int i = 0; i < 5 && tenth % 7 == 0; i++) {
+                assertThat(overdue.renew(next++ % leases + 1)).isEqualTo(5);
+            }
+            if (tenth % 5 == 0) {
+                expiry.run();
+            }
+        }
+        scripted.settle();
+        assertThat(scripted.raft.readContexts).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 60})
+    void renewalsOnTimeDelayNoExpiry(int ttl) throws Exception {
+        grant(7, ttl);
+        grant(8, ttl);
+        // Go's client renews after a third of the time to live, and up to half a second later.
+        long intervalMillis = ttl * 1000L / 3 + 500;
+        clock.pass(Duration.ofMillis(ttl * 1000L - intervalMillis));
+        overdue.renew(7);
+        clock.pass(Duration.ofMillis(intervalMillis + 1));
+        overdue.renew(7);
+        expiry.run();
+        assertThat(revoked()).containsExactly(8L);
+    }
+
+    @Test
+    void clientsThatAreAlwaysLateDelayOtherLeasesOnlyByAsMuch() throws Exception {
+        grant(8, 20);
+        for (int id = 100; id < 111; id++) {
+            grant(id, 5);
+        }
+        for (int half = 1; half <= 45; half++) {
+            clock.pass(Duration.ofMillis(500));
+            assertThat(overdue.renew(100 + half % 11)).isEqualTo(5);
+            expiry.run();
+        }
+        assertThat(revoked()).containsExactly(8L);
+    }
+
+    @Test
+    void aLeaseThatIsBeingRevokedIsNotRenewedButItsSuccessorIs() throws Exception {
+        grant(7, 10);
+        runFor(11);
+        assertThat(overdue.renew(7)).isZero();
+        lessor.revoke(state.store.begin(), state.keyValues, 7);
+        grant(7, 10);
+        assertThat(overdue.renew(7)).isEqualTo(10);
+    }
+
+    @Test
+    void aLeaseThatWasGrantedAgainDuringTheWaitIsNotRevoked() throws Exception {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        backlog.bind(() -> read);
+        grant(7, 10);
+        runFor(11);
+        lessor.revoke(state.store.begin(), state.keyValues, 7);
+        grant(7, 10);
+        read.complete(null);
+        runFor(5);
+        assertThat(scripted.raft.readContexts).isEmpty();
     }
 
     @Test
@@ -200,7 +309,9 @@ class LeaseExpiryTest {
     void checkpointsLongLeasesInOneRequestWhereThatIsAskedFor() throws Exception {
         members.version("3.4.0");
         LeaseExpiry checkpointing = new LeaseExpiry(
-                () -> lessor,
+                overdue,
+                backlog,
+                clock,
                 primacy,
                 proposals,
                 reads,
@@ -223,6 +334,21 @@ class LeaseExpiryTest {
                 .setID(id)
                 .setRemainingTTL(DAY_SECONDS - 360)
                 .build();
+    }
+
+    private void runFor(int seconds) throws InterruptedException {
+        for (int i = 0; i < 2 * seconds; i++) {
+            clock.pass(Duration.ofMillis(LeaseExpiry.INTERVAL_MILLIS));
+            expiry.run();
+        }
+        scripted.settle();
+    }
+
+    private List<Long> revoked() throws Exception {
+        confirm();
+        return scripted.proposed().stream()
+                .map(request -> request.getLeaseRevoke().getID())
+                .toList();
     }
 
     private void grant(long id, long ttlSeconds) throws Exception {

@@ -1,0 +1,14 @@
+/**
+ * The requests that have reached a member's ports and have not been read yet.
+ *
+ * <p>The {@code endpoint} bundle provides {@link dev.quoin.api.backlog.RequestBacklog}. The {@code server} bundle asks it
+ * before a lease expires.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package dev.quoin.api.backlog;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
