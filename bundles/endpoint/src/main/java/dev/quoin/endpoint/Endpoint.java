@@ -92,10 +92,11 @@ final class Endpoint implements AutoCloseable {
         Kind metrics = kind(
                 "metrics",
                 loops.metrics(),
-                null,
+                settings.access().forMetrics(),
                 admitted.metrics(),
                 TransferLimits.clients(clientLimits.bodyBytesMax(), context.budget()));
-        Kind peer = kind("peer", loops.peer(), null, admitted.peer(), TransferLimits.peers(context.budget()));
+        Kind peer =
+                kind("peer", loops.peer(), AccessRules.PEERS, admitted.peer(), TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
             listen(url, peer, tls.peer(url, loops), context.peers());
@@ -175,7 +176,7 @@ final class Endpoint implements AutoCloseable {
     private Kind kind(
             String listener,
             EventLoopGroup group,
-            @Nullable AccessRules access,
+            AccessRules access,
             ConnectionLimit connections,
             TransferLimits unmetered) {
         TransferLimits limits = unmetered.with(connections.meters());

@@ -30,9 +30,11 @@ package dev.quoin.endpoint;
 
     boolean socket$_$reuse$_$address() default false;
 
-    String[] cors() default "*";
+    String[] cors() default {};
 
-    String[] host$_$whitelist() default "*";
+    String[] host$_$whitelist() default {};
+
+    String[] advertise$_$client$_$urls() default {};
 
     String metrics() default "basic";
 

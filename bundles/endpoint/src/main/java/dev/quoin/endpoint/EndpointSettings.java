@@ -8,7 +8,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The parsed {@link EndpointConfig}. The listeners are reopened only when these settings change.
@@ -80,7 +79,8 @@ record EndpointSettings(
                 TlsFiles.of(
                         Path.of(config.peer$_$client$_$cert$_$file()), Path.of(config.peer$_$client$_$key$_$file())),
                 config.self$_$signed$_$cert$_$validity(),
-                new AccessRules(Set.copyOf(list(config.cors())), Set.copyOf(list(config.host$_$whitelist()))),
+                AccessRules.clients(
+                        list(config.cors()), list(config.host$_$whitelist()), list(config.advertise$_$client$_$urls())),
                 new CallLimits(
                         bytes,
                         (int) Math.min(config.max$_$concurrent$_$streams(), Integer.MAX_VALUE),

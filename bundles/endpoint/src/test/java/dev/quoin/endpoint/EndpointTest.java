@@ -49,6 +49,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EndpointTest {
     private static final long THREAD_END_MILLIS_MAX = 60_000;
@@ -157,6 +159,38 @@ final class EndpointTest {
             assertThat(origin(endpoint, "http://c.example").headers().firstValue("Access-Control-Allow-Origin"))
                     .isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 403", "http://other.example, 403", "http://page.example:80, 200", "*, 200"})
+    void aWebPageUsesOnlyTheClientPortAndOnlyIfItIsNamed(String cors, int status) throws Exception {
+        try (Running endpoint = new Running(Map.of(
+                "cors", cors, "listen-peer-urls", "http://127.0.0.1:0", "listen-metrics-urls", "http://127.0.0.1:0"))) {
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("client", "peer", "metrics"));
+            assertThat(origin(endpoint, "http://page.example").statusCode()).isEqualTo(status);
+            for (int port : List.of(endpoint.httpPort(0), endpoint.httpPort(1))) {
+                HttpRequest ofPage = request(port, "/hello")
+                        .header("Origin", "http://page.example")
+                        .build();
+                assertThat(client.send(ofPage, HttpResponse.BodyHandlers.discarding())
+                                .statusCode())
+                        .isEqualTo(403);
+            }
+        }
+    }
+
+    @Test
+    void aPortThatDemandsCertificatesDoesNotOpenWithoutACa(@TempDir Path data) {
+        Map<String, Object> flags = Map.of(
+                "listen-client-urls",
+                "https://127.0.0.1:0",
+                "auto-tls",
+                true,
+                "client-cert-auth",
+                true,
+                "data-dir",
+                data.toString());
+        assertThatThrownBy(() -> new Running(flags).close()).hasMessageContaining("set --trusted-ca-file");
     }
 
     @Test

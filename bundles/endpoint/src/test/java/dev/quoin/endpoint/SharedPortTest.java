@@ -11,6 +11,7 @@ import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.grpc.GrpcListener;
 import dev.quoin.endpoint.grpc.Metering;
+import dev.quoin.endpoint.http.AccessRules;
 import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
@@ -64,7 +65,8 @@ final class SharedPortTest {
     private Server server() throws EndpointException {
         Metering metering = new Metering();
         TransferLimits limits = TransferLimits.clients(1024, new MemoryBudget(Running.BUDGET_BYTES));
-        HttpPipeline http = new HttpPipeline(new HttpSite("client", paths, null, limits, new HttpDate(() -> 0)));
+        HttpPipeline http =
+                new HttpPipeline(new HttpSite("client", paths, AccessRules.PEERS, limits, new HttpDate(() -> 0)));
         GrpcListener listener = new GrpcListener(
                 loop,
                 new ServiceTable(gate, metering::register),

@@ -1,52 +1,77 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.common.browser.WebPages;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The settings {@code --cors} and {@code --host-whitelist}.
+ * What {@code --cors} and {@code --host-whitelist} mean for one kind of listener.
  *
- * @param origins web origins that get CORS headers; {@code *} or none for all
- * @param hosts host names that a plain-text request may name, against DNS rebinding; {@code *} or none for all
+ * @param pages the web pages that may use it
+ * @param onlyHosts the only host names that any request without TLS may name; {@code *} or none for all
+ * @param cors whether it answers preflight requests and sends the headers of CORS
  */
-public record AccessRules(Set<String> origins, Set<String> hosts) {
+public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
+    /** No web page has business with a peer port, whatever the flags say. */
+    public static final AccessRules PEERS = new AccessRules(WebPages.NONE, Set.of(), false);
+
     private static final String METHODS = "POST, GET, OPTIONS, PUT, DELETE";
     private static final String HEADERS = "accept, content-type, authorization";
 
-    /** Rules that allow every origin and host. */
-    public static AccessRules open() {
-        return new AccessRules(Set.of(), Set.of());
+    /** The rules of a client port. A browser may also use the host names of the member's {@code advertised} URLs. */
+    public static AccessRules clients(
+            Collection<String> origins, Collection<String> hosts, Collection<String> advertised) {
+        Set<String> names = new HashSet<>(hosts);
+        advertised.forEach(url -> names.add(WebPages.hostName(url)));
+        return new AccessRules(new WebPages(Set.copyOf(origins), names), Set.copyOf(hosts), true);
+    }
+
+    /** The rules of a metrics port beside this client port. As in etcd, it has no CORS, and programs may use any name. */
+    public AccessRules forMetrics() {
+        return new AccessRules(new WebPages(Set.of(), pages.hosts()), Set.of(), false);
     }
 
     boolean admitsHost(String hostHeader) {
-        return isOpen(hosts) || hosts.contains(withoutPort(hostHeader));
+        return onlyHosts.isEmpty() || onlyHosts.contains("*") || onlyHosts.contains(WebPages.hostName(hostHeader));
     }
 
     /** The response body for a request whose Host header is not allowed. */
     static String refusal(String hostHeader) {
-        return "The Host header \"" + withoutPort(hostHeader) + "\" is not allowed over plain HTTP. This protects"
+        return "The Host header \"" + WebPages.hostName(hostHeader) + "\" is not allowed over plain HTTP. This protects"
                 + " against DNS rebinding (CVE-2018-5702).\n"
                 + "Use TLS, or add this host to --host-whitelist.\n";
     }
 
-    void addHeaders(HttpHeaders headers, @Nullable String origin) {
-        String allowed = isOpen(origins) ? "*" : origin;
-        if (allowed != null && (isOpen(origins) || origins.contains(allowed))) {
-            headers.add("Access-Control-Allow-Methods", METHODS);
-            headers.add("Access-Control-Allow-Origin", allowed);
-            headers.add("Access-Control-Allow-Headers", HEADERS);
+    /** The response body for a request of a web page that is not allowed. */
+    String refusal(WebPages.Refusal refusal) {
+        if (refusal.rebound()) {
+            return refusal.text() + (equals(PEERS) ? "\n" : " Or add the name to --host-whitelist.\n");
+        }
+        return refusal.text() + (cors ? " To allow it, add its origin to --cors, as SCHEME://HOST:PORT.\n" : "\n");
+    }
+
+    void addHeaders(HttpHeaders response, HttpHeaders request) {
+        String origin = request.get(HttpHeaderNames.ORIGIN);
+        boolean all = pages.origins().contains("*");
+        boolean browser = WebPages.isFromBrowser(request::get);
+        if (browser && !all) {
+            // Without TLS, a foreign page's image or script looks like a user's own request. The browser withholds it.
+            response.add("Cross-Origin-Resource-Policy", "same-origin");
+        }
+        // A program gets the headers that etcd sends by default, which allow it nothing.
+        if (cors && (all || (pages.origins().isEmpty() && !browser))) {
+            allow(response, "*");
+        } else if (origin != null && pages.names(origin)) {
+            allow(response, origin);
         }
     }
 
-    private static boolean isOpen(Set<String> names) {
-        return names.isEmpty() || names.contains("*");
-    }
-
-    private static String withoutPort(String host) {
-        int bracket = host.lastIndexOf(']');
-        int colon = host.indexOf(':', Math.max(bracket, 0));
-        String name = colon < 0 ? host : host.substring(0, colon);
-        return name.startsWith("[") && name.endsWith("]") ? name.substring(1, name.length() - 1) : name;
+    private static void allow(HttpHeaders response, String origin) {
+        response.add("Access-Control-Allow-Methods", METHODS);
+        response.add("Access-Control-Allow-Origin", origin);
+        response.add("Access-Control-Allow-Headers", HEADERS);
     }
 }

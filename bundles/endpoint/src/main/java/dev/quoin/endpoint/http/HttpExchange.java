@@ -225,7 +225,7 @@ final class HttpExchange implements HttpResponder {
         HttpHeaders headers = head.headers();
         AccessRules rules = cors;
         if (rules != null) {
-            rules.addHeaders(headers, request.headers().get(HttpHeaderNames.ORIGIN));
+            rules.addHeaders(headers, request.headers());
         }
         given.forEach(headers::set);
         if (!headers.contains(HttpHeaderNames.DATE)) {

@@ -8,6 +8,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ReadinessGate;
+import dev.quoin.common.browser.WebPages;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.endpoint.connection.Limit;
 import dev.quoin.endpoint.tls.ClientCertificates;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes one request past the host whitelist and CORS to its handler. Confined to the connection's event loop. */
+/** Takes one request past the {@link AccessRules} to its handler. Confined to the connection's event loop. */
 final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
     private static final int LOGGED_HOST_LENGTH_MAX = 255;
@@ -95,7 +96,7 @@ final class Router {
         return reads ? Charge.Work.READ : Charge.Work.WRITE;
     }
 
-    /** Returns false, after answering, if the request is malformed or its host is not allowed. */
+    /** Returns false, after answering, if the request is malformed or its host or web page is not allowed. */
     boolean admit() {
         if (head.decoderResult().cause() instanceof TooLongFrameException) {
             site.limits().meters().refused(Limit.HEADER_SIZE);
@@ -108,11 +109,23 @@ final class Router {
         }
         AccessRules access = site.access();
         String host = head.headers().get(HttpHeaderNames.HOST, "");
-        if (access != null && transport.session() == null && !access.admitsHost(host)) {
+        if (transport.session() == null && !access.admitsHost(host)) {
             String shown = host.substring(0, Math.min(host.length(), LOGGED_HOST_LENGTH_MAX));
             LOG.atWarn().addKeyValue("host", shown).log("rejecting HTTP request to prevent DNS rebinding attacks");
             exchange.withoutCors();
             exchange.fail(421, AccessRules.refusal(shown));
+            return false;
+        }
+        WebPages.Refusal page = access.pages()
+                .refusal(head.headers()::get, transport.session() != null)
+                .orElse(null);
+        if (page != null) {
+            LOG.atWarn()
+                    .addKeyValue("listener", site.listener())
+                    .addKeyValue(page.rebound() ? "host" : "origin", page.name())
+                    .log("rejecting HTTP request of a web page");
+            exchange.withoutCors();
+            exchange.fail(403, access.refusal(page));
             return false;
         }
         if (parsed == null) {
@@ -205,7 +218,7 @@ final class Router {
     }
 
     private boolean isPreflight() {
-        return site.access() != null && head.method().equals(HttpMethod.OPTIONS);
+        return site.access().cors() && head.method().equals(HttpMethod.OPTIONS);
     }
 
     private void handle(HttpRequest request) {

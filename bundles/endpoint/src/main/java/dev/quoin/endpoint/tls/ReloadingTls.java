@@ -47,6 +47,10 @@ public final class ReloadingTls {
             TlsFiles files, ApplicationProtocolConfig alpn, UnaryOperator<CertificateTrust> adapter)
             throws TlsFilesException {
         boolean verifies = files.demandsClientCertificate();
+        if (verifies && files.trustsJvmAuthorities()) {
+            throw new TlsFilesException("a port that demands certificates needs the authority whose certificates it"
+                    + " accepts; set --trusted-ca-file, or --peer-trusted-ca-file for the peer port");
+        }
         TlsContexts contexts = new TlsContexts(
                 files,
                 verifies,

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param certificate PEM chain shown to clients; the empty path for no TLS
  * @param key its PEM key: PKCS #8, PKCS #1 or SEC 1
- * @param trusted PEM authorities of client certificates; the empty path for those of the JVM
+ * @param trusted PEM authorities of the other side's certificates; the empty path for the system's, which verify only servers
  * @param clientCertificate whether clients must show a certificate; implied by {@code trusted}
  * @param revoked certificate revocation list, PEM or DER; the empty path for none
  * @param allowedCommonNames common names one of which a client's certificate must have; empty for any

@@ -387,7 +387,7 @@ final class HttpLimitsTest {
         Client() {
             channel.freezeTime();
             channel.pipeline().addLast(this);
-            new HttpPipeline(new HttpSite("client", paths, null, limits, new HttpDate(() -> 0), shared))
+            new HttpPipeline(new HttpSite("client", paths, AccessRules.PEERS, limits, new HttpDate(() -> 0), shared))
                     .addHttp1(channel.pipeline(), null);
             clients.add(this);
         }

@@ -37,7 +37,12 @@ final class HttpPipelineTest {
                 List.of("/fail"),
                 Set.of("client"));
         TransferLimits limits = TransferLimits.clients(100, new MemoryBudget(16 << 20));
-        new HttpPipeline(new HttpSite("client", paths, AccessRules.open(), limits, new HttpDate(() -> 0)))
+        new HttpPipeline(new HttpSite(
+                        "client",
+                        paths,
+                        AccessRules.clients(List.of(), List.of(), List.of()),
+                        limits,
+                        new HttpDate(() -> 0)))
                 .addHttp1(channel.pipeline(), null);
     }
 

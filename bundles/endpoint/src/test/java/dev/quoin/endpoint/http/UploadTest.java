@@ -76,7 +76,8 @@ final class UploadTest {
     void start() {
         PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
         paths.add(handler, new CallScope(), List.of("/put"), Set.of("peer"));
-        new HttpPipeline(new HttpSite("peer", paths, null, TransferLimits.clients(10, budget), new HttpDate(() -> 0)))
+        new HttpPipeline(new HttpSite(
+                        "peer", paths, AccessRules.PEERS, TransferLimits.clients(10, budget), new HttpDate(() -> 0)))
                 .addHttp1(channel.pipeline(), null);
     }
 

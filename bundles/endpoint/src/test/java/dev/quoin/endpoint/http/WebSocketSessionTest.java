@@ -140,7 +140,7 @@ final class WebSocketSessionTest {
                     new CallScope(),
                     List.of("/echo"),
                     Set.of("client"));
-            new HttpPipeline(new HttpSite("client", paths, null, limits, new HttpDate(() -> 0)))
+            new HttpPipeline(new HttpSite("client", paths, AccessRules.PEERS, limits, new HttpDate(() -> 0)))
                     .addHttp1(channel.pipeline(), null);
             send(UPGRADE.getBytes(ISO_8859_1));
             assertThat(received.toString(ISO_8859_1)).startsWith("HTTP/1.1 101 ");

@@ -7,6 +7,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.common.browser.WebPages;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoNumbers;
 import dev.quoin.proxy.http.Exchange;
@@ -124,7 +125,8 @@ final class Forwarding implements HttpBackends.Receiver {
                 Unpooled.wrappedBuffer(request.body()));
         HttpHeaders sent = copy.headers();
         request.headers().forEach((name, values) -> {
-            if (!HOP_BY_HOP.contains(name) && !name.startsWith(":")) {
+            // The proxy's listener has admitted the page, by the proxy's flags. The member need not name it again.
+            if (!HOP_BY_HOP.contains(name) && !name.startsWith(":") && !WebPages.MARKS.contains(name)) {
                 sent.add(name, values);
             }
         });

@@ -69,8 +69,8 @@ final class ReverseProxyTest {
 
     private void send(String method, HttpBackends.Timeouts timeouts, byte[] body) {
         HttpBackends members = new HttpBackends(network, ClientTls.system(), timeouts, environment);
-        Map<String, List<String>> headers =
-                Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
+        Map<String, List<String>> headers = Map.of(
+                "x-forwarded-for", List.of("earlier"), "connection", List.of("close"), "origin", List.of("null"));
         new ReverseProxy(members, director, false, Meters.NONE)
                 .handle(new HttpRequest(method, "/k", query, headers, body, "client", "[::1]:9", ""), answer);
     }
@@ -87,7 +87,7 @@ final class ReverseProxyTest {
         try (Socket member = second.accept()) {
             assertThat(head(member))
                     .contains("PUT /k HTTP/1.1", "x-forwarded-for: earlier, ::1")
-                    .doesNotContain("connection: close");
+                    .doesNotContain("connection: close", "origin: null");
             member.getOutputStream().write("HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\nok".getBytes(UTF_8));
             assertThat(answer.result.join()).isEqualTo("201 ok");
         }

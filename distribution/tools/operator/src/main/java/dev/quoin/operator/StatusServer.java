@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.quoin.common.browser.WebPages;
 import dev.quoin.operator.runtime.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,6 +25,11 @@ final class StatusServer {
         server.setExecutor(new ThreadPoolExecutor(
                 THREADS, THREADS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_REQUESTS_MAX)));
         server.createContext("/", exchange -> {
+            var page = WebPages.NONE.refusal(exchange.getRequestHeaders()::getFirst, false);
+            if (page.isPresent()) {
+                reply(exchange, 403, page.get().text() + "\n");
+                return;
+            }
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> reply(exchange, 200, metrics.text());
                 case "/readyz" -> {

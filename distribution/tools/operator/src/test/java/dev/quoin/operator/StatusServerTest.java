@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 final class StatusServerTest {
     @Test
-    void turnsAwayRequestsBeyondItsLimit() throws Exception {
+    void turnsAwayRequestsBeyondItsLimitAndThoseOfWebPages() throws Exception {
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
         HttpServer server = StatusServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new Metrics(), ready::join);
@@ -41,6 +41,13 @@ final class StatusServerTest {
             assertThat(codes.stream().map(CompletableFuture::join))
                     .containsOnly(0, 200)
                     .containsOnlyOnce(0);
+
+            HttpRequest ofPage = HttpRequest.newBuilder(request.uri())
+                    .header("Origin", "https://page.example")
+                    .build();
+            assertThat(client.send(ofPage, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(403);
         } finally {
             ready.complete(true);
             server.stop(0);

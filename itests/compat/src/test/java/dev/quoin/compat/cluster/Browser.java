@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 
-/** Headless Chromium, driven over WebDriver by the {@code chromedriver} on the path. It resolves no host names. */
+/** Headless Chromium, driven over WebDriver by the {@code chromedriver} on the path. It resolves only names under {@code .test}, to loopback. */
 final class Browser implements AutoCloseable {
 
     static final String ENTER = "\uE007";
@@ -66,7 +66,7 @@ final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
-                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                "--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
                 "--user-data-dir=" + directory.resolve("profile")));
         if ("root".equals(System.getProperty("user.name"))) {
             arguments.add("--no-sandbox");

@@ -57,6 +57,7 @@ class IdentityTest {
                         "--key-file=" + own.key(),
                         "--trusted-ca-file=" + authority.certificate(),
                         "--client-cert-auth",
+                        "--cors=https://elsewhere.example:443",
                         "--enable-pprof",
                         "--bcrypt-cost=4");
         server.awaitLine("ready to serve client requests");

@@ -142,13 +142,7 @@ class ClientTlsTest {
     @EnumSource(Kind.class)
     @Tag("long")
     void refusesACipherSuiteThatThereIsNot(Kind kind) throws Exception {
-        try (Server refusing = Server.launch(
-                kind,
-                directory.resolve("data"),
-                Map.of(),
-                "--cert-file=" + server.certificate(),
-                "--key-file=" + server.key(),
-                "--cipher-suites=TLS_NONE")) {
+        try (Server refusing = Server.launch(kind, directory.resolve("data"), Map.of(), "--cipher-suites=TLS_NONE")) {
             assertThat(refusing.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(refusing.process().exitValue()).isEqualTo(1);
             assertThat(refusing.log()).contains("unexpected TLS cipher suite \\\"TLS_NONE\\\"");

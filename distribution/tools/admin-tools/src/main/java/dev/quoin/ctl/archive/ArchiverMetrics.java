@@ -6,6 +6,7 @@ import com.google.common.net.HostAndPort;
 import com.sun.net.httpserver.HttpServer;
 import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.common.browser.WebPages;
 import dev.quoin.common.prometheus.MetricsText;
 import dev.quoin.ctl.CommandException;
 import java.io.Closeable;
@@ -34,9 +35,12 @@ final class ArchiverMetrics {
                     0);
             server.createContext("/metrics", exchange -> {
                 try (exchange) {
-                    byte[] page = page(archiver.state(), started).getBytes(UTF_8);
+                    var refusal = WebPages.NONE.refusal(exchange.getRequestHeaders()::getFirst, false);
+                    byte[] page = refusal.map(WebPages.Refusal::text)
+                            .orElseGet(() -> page(archiver.state(), started))
+                            .getBytes(UTF_8);
                     exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-                    exchange.sendResponseHeaders(200, page.length);
+                    exchange.sendResponseHeaders(refusal.isPresent() ? 403 : 200, page.length);
                     exchange.getResponseBody().write(page);
                 }
             });
