@@ -4,6 +4,7 @@ import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.ListedDefaults;
+import dev.quoin.settings.flags.Protections;
 import dev.quoin.settings.flags.Settings;
 import dev.quoin.settings.flags.Spellings;
 import dev.quoin.settings.flags.TrailingComment;
@@ -28,6 +29,7 @@ final class CheckedConfiguration {
     private final Map<String, Object> values = new TreeMap<>();
     private final List<String> errors = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean unprotected;
 
     /** {@code given} is without {@link ContainerKeys}. */
     CheckedConfiguration(Schema schema, String pid, Map<String, Object> given) {
@@ -39,7 +41,9 @@ final class CheckedConfiguration {
         if (pid.equals(Schema.MEMBER)) {
             normalize();
         }
-        new Rules(settings, values).violations(pid).forEach(violation -> errors.add(printable(violation)));
+        Rules rules = new Rules(settings, values);
+        rules.violations(pid).forEach(violation -> errors.add(printable(violation)));
+        unprotected |= rules.unprotected();
     }
 
     /**
@@ -53,6 +57,11 @@ final class CheckedConfiguration {
     /** What {@code bin/etcd} would refuse, each beginning with its key. */
     List<String> errors() {
         return errors;
+    }
+
+    /** Whether {@link #values} name a protection that they would not put in force. */
+    boolean unprotected() {
+        return unprotected;
     }
 
     /** What {@code bin/etcd} would accept with a warning. */
@@ -95,6 +104,8 @@ final class CheckedConfiguration {
             }
         } catch (FlagValueException e) {
             errors.add(name + ": invalid value " + printable(Quoted.text(text)) + ": " + printable(e.getMessage()));
+            Flag flag = schema.table().find(key.property());
+            unprotected |= flag != null && Protections.asksInText(flag, text);
             if (counts && (!key.isNumber() || text.matches("[+-]?\\d{1,18}"))) {
                 values.put(key.property(), text);
             }
@@ -130,7 +141,7 @@ final class CheckedConfiguration {
     }
 
     /** Typed files give numbers, booleans, arrays and collections. */
-    private static String text(Object value) {
+    static String text(Object value) {
         if (value instanceof Collection<?> elements) {
             return elements.stream().map(String::valueOf).collect(Collectors.joining(","));
         }
@@ -143,7 +154,7 @@ final class CheckedConfiguration {
     }
 
     /** One bounded line, in which an invisible character can be seen. */
-    private static String printable(@Nullable String text) {
+    static String printable(@Nullable String text) {
         String line = String.valueOf(text).replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
         return line.length() > SHOWN_CHARS_MAX ? line.substring(0, SHOWN_CHARS_MAX) + "..." : line;
     }

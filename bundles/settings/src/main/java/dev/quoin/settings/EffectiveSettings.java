@@ -3,11 +3,13 @@ package dev.quoin.settings;
 import dev.quoin.api.settings.SettingsCheck;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A changed configuration with an error is rejected whole. If there is no earlier one to keep, it is applied as far as it
  * can be, and its errors are stored with it: later changes are then accepted as long as they add no others.
+ *
+ * <p>Neither holds if a protection that the configuration asks for would then not be in force. The PID then has no effective
+ * configuration, so that what depends on it does not serve.
  */
 final class EffectiveSettings implements SettingsCheck {
     /** The property of an effective configuration that lists the errors in spite of which it was applied. */
@@ -38,8 +43,8 @@ final class EffectiveSettings implements SettingsCheck {
 
     private final Store store;
     private final Map<String, List<String>> problems = new ConcurrentSkipListMap<>();
+    private final Map<String, Map<String, Object>> written = new HashMap<>();
     private @Nullable Schema schema;
-    private @Nullable Map<String, Object> givenToMember;
 
     EffectiveSettings(Store store) {
         this.store = store;
@@ -52,16 +57,14 @@ final class EffectiveSettings implements SettingsCheck {
 
     /** Takes what a user has written; null if the configuration does not exist. */
     synchronized void updated(String pid, @Nullable Map<String, Object> given) {
-        if (pid.equals(Schema.MEMBER)) {
-            givenToMember = given;
+        if (given == null) {
+            written.remove(pid);
+            update(pid, null);
+            return;
         }
-        update(pid, given);
-        if (pid.equals(Schema.ENDPOINT)
-                && given != null
-                && givenToMember != null
-                && !givenToMember.containsKey(CERT_AUTH)) {
-            update(Schema.MEMBER, givenToMember);
-        }
+        written.put(pid, given);
+        // A configuration may ask for what another one enforces.
+        Schema.PIDS.stream().filter(written::containsKey).forEach(each -> update(each, written.get(each)));
     }
 
     private void update(String pid, @Nullable Map<String, Object> given) {
@@ -115,6 +118,16 @@ final class EffectiveSettings implements SettingsCheck {
         CheckedConfiguration checked = new CheckedConfiguration(schema, pid, given);
         List<String> errors = checked.errors();
         boolean accepted = current == null || knownErrors(current).containsAll(errors);
+        Map<String, Object> effective = accepted || current == null ? checked.values() : current;
+        List<String> lost = new AskedProtections(schema, written).lost(pid, given, effective);
+        if (!lost.isEmpty() || (accepted && checked.unprotected())) {
+            if (current != null) {
+                store.delete(pid);
+            }
+            return Stream.concat(errors.stream(), lost.stream())
+                    .map(error -> error + " (a protection would be missing, so no configuration is in force)")
+                    .toList();
+        }
         if (accepted) {
             Map<String, Object> values = new TreeMap<>(checked.values());
             if (!errors.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.quoin.settings;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Constraints;
+import dev.quoin.settings.flags.Protections;
 import dev.quoin.settings.flags.Settings;
 import java.io.File;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ final class Rules {
     private final Map<String, Object> values;
     private final List<String> violations = new ArrayList<>();
 
+    private boolean unprotected;
+
     /** {@code settings} has those of the values that are flags of {@code bin/etcd} and could be read. */
     Rules(Settings settings, Map<String, Object> values) {
         this.settings = settings;
@@ -39,6 +42,11 @@ final class Rules {
             default -> {}
         }
         return violations;
+    }
+
+    /** Whether one of the violations leaves a port without a protection that was asked for. */
+    boolean unprotected() {
+        return unprotected;
     }
 
     private void member() {
@@ -60,7 +68,12 @@ final class Rules {
     private void endpoint() {
         Constraints constraints = new Constraints(settings);
         check("listen-.*", constraints::listeners);
+        Protections protections = new Protections(settings);
+        int before = violations.size();
         check("tls-.*|cipher-suites", constraints::tlsVersions);
+        check("listen-client-.*|client-c.*|(cert|trusted-ca)-file|auto-tls", () -> protections.clients(false));
+        check("listen-peer-urls|peer-(client-cert-auth|crl-file|cert-allowed-.*)", protections::peers);
+        unprotected = violations.size() > before;
         check("listen-client-.*|cert-file|key-file", () -> certificate("", "client", "client-http"));
         check("listen-peer-urls|peer-cert-file|peer-key-file", () -> certificate("peer-", "peer"));
         for (String key : settings.explicit()) {

@@ -3,6 +3,7 @@ package dev.quoin.settings;
 import dev.quoin.settings.flags.CommandFlag;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.FlagTable;
+import dev.quoin.settings.flags.KeyNames;
 import dev.quoin.settings.flags.Kind;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +26,6 @@ final class Schema {
     /** In the order of delivery: what a member reads as it starts comes before its own. */
     static final List<String> PIDS = List.of(LOG, MVCC, ENDPOINT, MEMBER, GATEWAY, GRPC_PROXY, V2_PROXY);
 
-    private static final int TYPOS_MAX = 2;
     private static final String V2_PROXY_FLAGS =
             "proxy(-.*)?|data-dir|initial-cluster|discovery(-proxy|-srv|-srv-name)?"
                     + "|(peer-)?(cert-file|key-file|trusted-ca-file|auto-tls)";
@@ -99,27 +99,10 @@ final class Schema {
         }
         String plain = name.toLowerCase(Locale.ROOT).replaceAll("[._]", "-").replaceFirst("^(-+|etcd-)", "");
         return keys(pid).keySet().stream()
-                .filter(key -> Math.abs(key.length() - plain.length()) <= TYPOS_MAX)
-                .min(Comparator.comparingInt(key -> distance(key, plain)))
-                .filter(key -> distance(key, plain) <= TYPOS_MAX)
+                .filter(key -> Math.abs(key.length() - plain.length()) <= KeyNames.TYPOS_MAX)
+                .min(Comparator.comparingInt(key -> KeyNames.distance(key, plain)))
+                .filter(key -> KeyNames.distance(key, plain) <= KeyNames.TYPOS_MAX)
                 .map(key -> "unknown key; did you mean " + key + "?")
                 .orElse("unknown key");
-    }
-
-    /** Levenshtein's. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j < row.length; j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0]++;
-            for (int j = 1; j < row.length; j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 }

@@ -108,7 +108,7 @@ final class CheckedConfigurationTest {
             endpoint      | listen-client-urls        | localhost:1            | URL scheme
             endpoint      | listen-client-urls        | http://example.com:1   | expected IP
             endpoint      | listen-client-urls        | https://localhost:1    | needs cert-file
-            endpoint      | trusted-ca-file           | /no/such/ca.pem        | cannot read
+            endpoint      | peer-trusted-ca-file      | /no/such/ca.pem        | cannot read
             endpoint      | tls-min-version           | 1.2                    | unexpected TLS version
             mvcc          | recent-values-mib         | 1                      | expected 2 to 1024
             log           | log-level                 | loud                   | one of debug

@@ -2,10 +2,16 @@ package dev.quoin.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EffectiveSettingsTest implements EffectiveSettings.Store {
     private static final String PID = Schema.MEMBER;
@@ -13,6 +19,9 @@ final class EffectiveSettingsTest implements EffectiveSettings.Store {
     private final Map<String, Map<String, Object>> stored = new HashMap<>();
     private final EffectiveSettings settings = new EffectiveSettings(this);
     private int writes;
+
+    @TempDir
+    Path directory;
 
     @Test
     void theLastGoodConfigurationStaysUntilTheErrorIsMendedAlsoOverARestart() {
@@ -70,9 +79,9 @@ final class EffectiveSettingsTest implements EffectiveSettings.Store {
     }
 
     @Test
-    void theMemberFollowsClientCertAuthOfTheListenersUnlessItHasItsOwn() {
+    void theMemberFollowsClientCertAuthOfTheListenersUnlessItHasItsOwn() throws IOException {
         settings.updated(PID, Map.of("name", "a"));
-        settings.updated(Schema.ENDPOINT, Map.of("client-cert-auth", "true"));
+        settings.updated(Schema.ENDPOINT, mutualTls());
         assertThat(stored.get(PID)).isEqualTo(Map.of("name", "a", "client-cert-auth", true));
 
         int before = writes;
@@ -83,8 +92,66 @@ final class EffectiveSettingsTest implements EffectiveSettings.Store {
         assertThat(stored.get(PID)).isEqualTo(Map.of("name", "a"));
 
         settings.updated(PID, Map.of("client-cert-auth", "false"));
-        settings.updated(Schema.ENDPOINT, Map.of("client-cert-auth", "true"));
+        settings.updated(Schema.ENDPOINT, mutualTls());
         assertThat(stored.get(PID)).isEqualTo(Map.of("client-cert-auth", false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "client-cert-auth, yes",
+        "client-cert-auth, true",
+        "client-cert-auht, true",
+        "client-transport-security.trusted-ca-file, ca.pem",
+        "ca-file, ca.pem",
+        "tls-min-version, 1.3"
+    })
+    void aConfigurationThatWouldLoseAProtectionIsNotInForceNorIsTheOneBefore(String key, String value) {
+        Map<String, Object> good = Map.of("listen-client-urls", "https://127.0.0.1:1", "auto-tls", "true");
+        Map<String, Object> bad = new HashMap<>(good);
+        bad.put(key, value);
+
+        settings.updated(Schema.ENDPOINT, bad);
+        assertThat(stored).isEmpty();
+        assertThat(settings.problems().get(0)).contains(key, "no configuration is in force");
+
+        settings.updated(Schema.ENDPOINT, good);
+        assertThat(stored).containsKey(Schema.ENDPOINT);
+        settings.updated(Schema.ENDPOINT, bad);
+        assertThat(stored).isEmpty();
+    }
+
+    @Test
+    void aBadChangeOfAProtectionThatIsInForceKeepsThePreviousConfiguration() throws IOException {
+        settings.updated(Schema.ENDPOINT, mutualTls());
+        Map<String, Object> before = stored.get(Schema.ENDPOINT);
+        Map<String, Object> bad = new HashMap<>(mutualTls());
+        bad.put("trusted-ca-file", directory.resolve("missing").toString());
+
+        settings.updated(Schema.ENDPOINT, bad);
+
+        assertThat(stored.get(Schema.ENDPOINT)).isNotNull().isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"client-cert-auth, true", "trusted-ca-file, ca.pem"})
+    void theMemberWaitsUntilTheListenersHaveAProtectionThatItsOwnConfigurationNames(String key, String value)
+            throws IOException {
+        settings.updated(Schema.ENDPOINT, Map.of("metrics", "basic"));
+        settings.updated(PID, Map.of(key, value));
+        assertThat(stored).doesNotContainKey(PID);
+        assertThat(settings.problems()).anyMatch(line -> line.contains(key + " in a valid dev.quoin.endpoint"));
+
+        settings.updated(Schema.ENDPOINT, mutualTls());
+        assertThat(stored).containsKey(PID);
+    }
+
+    private Map<String, Object> mutualTls() throws IOException {
+        return Map.of(
+                "listen-client-urls", "https://127.0.0.1:1",
+                "auto-tls", "true",
+                "client-cert-auth", "true",
+                "trusted-ca-file",
+                        Files.writeString(directory.resolve("ca.pem"), "").toString());
     }
 
     @Test

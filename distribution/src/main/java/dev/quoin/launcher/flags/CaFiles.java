@@ -35,11 +35,14 @@ final class CaFiles {
         }
     }
 
-    /** Rewrites the flags as those of 3.4. The data directory must be known. */
+    /** Rewrites the flags as those of 3.4. It may write to the data directory, so it follows all checks. */
     void translate() throws Refusal {
         translate("", "client");
         translate("peer-", "peer");
-        // In 3.3, --trusted-ca-file alone does not require a client certificate.
+    }
+
+    /** In 3.3, {@code --trusted-ca-file} alone does not require a client certificate. */
+    void dropWhatDemandsNothing() {
         if (settings.level() == Level.V3_3
                 && settings.text("ca-file").isEmpty()
                 && !settings.isOn("client-cert-auth")) {

@@ -4,6 +4,7 @@ import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Flag.Status;
 import dev.quoin.settings.flags.Level;
+import dev.quoin.settings.flags.Protections;
 import dev.quoin.settings.flags.Settings;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +21,11 @@ final class Completion {
         this.log = log;
     }
 
-    /** Drops, with a warning, the flags that the chosen level lacks and those that Quoin ignores. */
+    /** Drops, with a warning, the flags that the chosen level lacks and those that Quoin ignores. A protection holds at every level. */
     void drop() {
         for (String name : new ArrayList<>(settings.explicit())) {
             Flag flag = settings.table().get(name);
-            if (settings.isLevelChosen() && !flag.knownAt(settings.level())) {
+            if (settings.isLevelChosen() && !flag.knownAt(settings.level()) && !Protections.includes(flag)) {
                 log.write(
                         LogLevel.WARN,
                         "flag belongs to another version of etcd than --compatibility-level, ignoring",
@@ -54,7 +55,7 @@ final class Completion {
             settings.replace("enable-pprof", true);
         }
         if (settings.level() == Level.V3_3 && settings.list("cors").isEmpty()) {
-            // An empty list allows no origin in 3.3, and all from 3.4 on. No browser sends this origin.
+            // 3.3 sends no headers of CORS by default, not even to programs. No browser sends this origin.
             settings.replace("cors", List.of("none"));
         }
         if (settings.isExplicit("log-output")) {

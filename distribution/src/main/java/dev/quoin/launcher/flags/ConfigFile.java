@@ -69,11 +69,15 @@ final class ConfigFile {
     /** Reads the file into the settings, which must have no explicit values. */
     List<Warning> read() throws Refusal {
         try {
-            Node root = YamlDocument.parse(bytes(), this::warnOfLaterDocument);
+            List<Node> documents = new ArrayList<>();
+            Node root = YamlDocument.parse(bytes(), documents::add, this::warnOfLaterDocument);
             if (root instanceof MappingNode mapping) {
                 read(mapping, "");
             } else if (root != null && !YamlScalar.isNull(root)) {
                 throw invalid("file", root, "expected a YAML mapping, with lines such as \"name: m1\"");
+            }
+            for (Node document : documents) {
+                new FileProtections(path, settings, flags).check(document);
             }
         } catch (YAMLException e) {
             throw new Refusal(Form.VERIFY, "error converting YAML to JSON: yaml: " + reason(e));
@@ -141,7 +145,7 @@ final class ConfigFile {
     }
 
     /** Returns {@code a: {b: VALUE}} for {@code a.b}. */
-    private static String nested(String key) {
+    static String nested(String key) {
         String[] parts = key.split("\\.", 2);
         return parts[0] + ": " + (parts.length == 1 ? "VALUE" : "{" + nested(parts[1]) + "}");
     }

@@ -111,12 +111,11 @@ public final class Launch {
 
     private boolean readFile(String file) throws Refusal {
         log.configFile(file);
-        for (String name : List.copyOf(settings.explicit())) {
-            settings.forget(name);
-        }
+        BesideFile beside = BesideFile.take(settings, variables, log);
         for (ConfigFile.Warning warning : new ConfigFile(Path.of(file), settings).read()) {
             log.write(LogLevel.WARN, warning.message(), "key", warning.key());
         }
+        beside.apply(file);
         settings.replace("config-file", file);
         return true;
     }
@@ -136,12 +135,16 @@ public final class Launch {
         LogSettings choice = packages.others().map(chosen::withLevel).orElse(chosen);
         openLog(packages.launcher().map(choice::withLevel).orElse(choice));
         new Completion(settings, log).nameMember();
-        new CaFiles(settings).translate();
-        if (!ProxyMode.isProxy(settings)) {
+        boolean proxy = ProxyMode.isProxy(settings);
+        if (!proxy) {
             new InitialCluster(settings).check(Path.of(settings.text("data-dir")));
         }
         TlsFiles.ofPeers(settings, log).check();
         TlsFiles.ofClients(settings, log).check();
+        new CaFiles(settings).dropWhatDemandsNothing();
+        new Validation(settings).protections(proxy);
+        new Validation(settings).misspeltVariables(variables);
+        new CaFiles(settings).translate();
         return new Plan(settings, new Configurations(settings).build(), choice, packages.loggerLevels(), log);
     }
 

@@ -5,13 +5,21 @@ import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Constraints;
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.KeyNames;
+import dev.quoin.settings.flags.Protections;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The checks that etcd makes of its settings before it starts, in its order and its words. */
 final class Validation {
     static final String ADVERTISE_REQUIRED =
             "--advertise-client-urls is required when --listen-client-urls is set explicitly";
+
+    /** The others, such as {@code ETCD_CA_CERT}, are what scripts use for their clients. */
+    private static final String LONG_VARIABLE = "ETCD_(?!CLIENT_CA_).{12,}";
 
     private final Settings settings;
 
@@ -35,6 +43,35 @@ final class Validation {
             constraints.v2Api();
         } catch (FlagValueException e) {
             throw refusal(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Refuses what etcd would start with, although a protection that the settings name is not in force. */
+    void protections(boolean proxy) throws Refusal {
+        Protections protections = new Protections(settings);
+        try {
+            protections.clients(proxy);
+            if (!proxy) {
+                protections.peers();
+            }
+        } catch (FlagValueException e) {
+            throw refusal(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Refuses a variable that is no flag's, but resembles that of a protection which is not set. */
+    void misspeltVariables(Map<String, String> variables) throws Refusal {
+        for (Map.Entry<String, String> variable : new TreeMap<>(variables).entrySet()) {
+            String name = variable.getKey();
+            Flag flag = name.matches(LONG_VARIABLE)
+                    ? KeyNames.resembled(settings.table(), name).orElse(null)
+                    : null;
+            if (flag != null
+                    && !name.equals(flag.variable())
+                    && Protections.asksInText(flag, variable.getValue())
+                    && !settings.isExplicit(flag.name())) {
+                throw refusal(name + " is no variable of a flag; write " + flag.variable() + ", or unset it");
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
@@ -43,9 +44,10 @@ final class YamlDocument {
     /**
      * The root node, or null for a file without a document. Throws {@link YAMLException} where it is no YAML.
      *
+     * @param each receives every document that can be parsed
      * @param onMore runs if a later document has content, which etcd ignores even if it is no YAML
      */
-    static @Nullable Node parse(byte[] bytes, Runnable onMore) {
+    static @Nullable Node parse(byte[] bytes, Consumer<Node> each, Runnable onMore) {
         StringBuilder text = new StringBuilder(withPlainSpaces(decode(bytes)));
         List<ScannerException> indentingTabs = new ArrayList<>();
         for (int runs = 0; ; runs++) {
@@ -54,7 +56,10 @@ final class YamlDocument {
                 Iterator<Node> documents =
                         new Yaml().composeAll(new StringReader(text.toString())).iterator();
                 Node root = documents.hasNext() ? documents.next() : null;
-                if (hasContent(documents)) {
+                if (root != null) {
+                    each.accept(root);
+                }
+                if (hasContent(documents, each)) {
                     onMore.run();
                 }
                 return root;
@@ -69,14 +74,15 @@ final class YamlDocument {
         }
     }
 
-    private static boolean hasContent(Iterator<Node> documents) {
+    private static boolean hasContent(Iterator<Node> documents, Consumer<Node> each) {
         try {
+            boolean content = false;
             while (documents.hasNext()) {
-                if (!documents.next().getTag().equals(Tag.NULL)) {
-                    return true;
-                }
+                Node document = documents.next();
+                each.accept(document);
+                content |= !document.getTag().equals(Tag.NULL);
             }
-            return false;
+            return content;
         } catch (YAMLException | NumberFormatException e) {
             return true;
         }

@@ -3,6 +3,10 @@ package dev.quoin.launcher.framework;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.lib.log.LogLevel;
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.FlagTable;
+import dev.quoin.settings.flags.KeyNames;
+import dev.quoin.settings.flags.Protections;
 import dev.quoin.settings.flags.TrailingComment;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,11 +64,28 @@ public final class ConfigurationWatcher {
         if (!failures.isEmpty()) {
             throw failures.get(0);
         }
+        for (Path file : ignored) {
+            refuseProtections(file);
+        }
         applied.putAll(previous);
         applied.forEach(this::warnOfComments);
         Map<String, Map<String, Object>> all = new TreeMap<>(ofFlags);
         all.putAll(applied);
         return all;
+    }
+
+    /** A file whose settings are flags is ignored, which must not cost a protection. */
+    private static void refuseProtections(Path file) throws Refusal {
+        FlagTable table = FlagTable.load();
+        for (Map.Entry<String, Object> line : ConfigurationFiles.read(file).entrySet()) {
+            Flag flag = KeyNames.resembled(table, line.getKey()).orElse(null);
+            if (flag != null && Protections.asksInText(flag, line.getValue().toString())) {
+                throw new Refusal(
+                        Refusal.Form.FATAL,
+                        line.getKey() + " in " + file + " has no effect; remove it, and give the flag --"
+                                + flag.name());
+            }
+        }
     }
 
     /** Follows the files until the framework stops. */

@@ -41,6 +41,11 @@ final class GrpcProxyListener {
                 || (cert.isEmpty() && !flags.text("trusted-ca-file").isEmpty())) {
             throw refusal("KeyFile and CertFile must both be present[key: " + key + ", cert: " + cert + "]");
         }
+        if (!flags.text("client-crl-file").isEmpty()
+                && flags.text("trusted-ca-file").isEmpty()) {
+            throw refusal("--client-crl-file needs the authority whose certificates are accepted;"
+                    + " set --trusted-ca-file, or remove --client-crl-file");
+        }
         if (flags.value("auto-tls").equals(true)
                 && flags.value("self-signed-cert-validity").equals(0L)) {
             throw refusal("selfSignedCertValidity is invalid,it should be greater than 0");

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** {@code etcd gateway start} and {@code etcd grpc-proxy start}. As in etcd, they read no {@code ETCD_} flag variables. */
 public final class ProxyCommand {
@@ -66,7 +67,14 @@ public final class ProxyCommand {
         return "Usage:\n  etcd " + command + " start [flags]\n  etcd " + command + " start --help\n";
     }
 
-    private static Start gateway(CommandFlags flags) {
+    private static Start gateway(CommandFlags flags) throws Refusal {
+        if (!flags.text("trusted-ca-file").isEmpty()
+                && flags.text("discovery-srv").isEmpty()) {
+            throw new Refusal(
+                    Refusal.Form.RAW,
+                    "--trusted-ca-file verifies only the endpoints that --discovery-srv finds; remove it. The gateway"
+                            + " passes TLS through, so give the CA to the clients and the members");
+        }
         return start(flags, Map.of("dev.quoin.proxy.gateway", flags.configuration("proxy")), LogLevel.INFO);
     }
 
@@ -78,6 +86,13 @@ public final class ProxyCommand {
             throw new Refusal(
                     Refusal.Form.USAGE,
                     "invalid argument " + Quoted.text(level) + " for \"--" + LEVEL + "\" flag: use 3.3 to 3.7");
+        }
+        boolean plain = Stream.of(flags.text("endpoints").split(",", -1)).allMatch(url -> url.startsWith("http://"));
+        if (plain && flags.text("discovery-srv").isEmpty() && !(flags.text("cacert") + flags.text("cert")).isEmpty()) {
+            throw new Refusal(
+                    Refusal.Form.RAW,
+                    "--cacert and --cert have no effect, because no endpoint uses TLS; write https:// in --endpoints,"
+                            + " or remove them");
         }
         Map<String, Object> proxy = flags.configuration("proxy");
         proxy.put(LEVEL, level);

@@ -37,12 +37,13 @@ class ConfigFileTest {
                   cert-file: c.pem
                   key-file: k.pem
                   client-cert-auth: true
+                  trusted-ca-file: ca.pem
                   allowed-hostname: [a, b]
                 socket-options: {reuse-port: true}
                 cipher-suites:
                   - TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
                 grpc-keepalive-timeout: 1500000000
-                listen-client-urls: http://127.0.0.1:1,http://127.0.0.1:2
+                listen-client-urls: http://127.0.0.1:1,https://127.0.0.1:2
                 host-whitelist: x,y
                 quota-backend-bytes: 8589934592
                 auto-compaction-retention: 5m
@@ -55,7 +56,7 @@ class ConfigFileTest {
                 .containsEntry("cipher-suites", new String[] {"TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"})
                 .containsEntry("grpc-keepalive-timeout", 1500L)
                 .containsEntry("host-whitelist", new String[] {"x", "y"})
-                .containsEntry("listen-client-urls", new String[] {"http://127.0.0.1:1", "http://127.0.0.1:2"});
+                .containsEntry("listen-client-urls", new String[] {"http://127.0.0.1:1", "https://127.0.0.1:2"});
         assertThat(launched.configuration(Configurations.MEMBER)).containsEntry("quota-backend-bytes", 8_589_934_592L);
     }
 
@@ -127,8 +128,6 @@ class ConfigFileTest {
             feature-gates: {LeaseCheckpoint: true}               | feature-gates=LeaseCheckpoint=true
             feature-gates: AllBeta=true~  AllAlpha=false         | feature-gates=AllBeta=true,AllAlpha=false
             oidc-issuers:~- url=a,audience=x~- url: b~  audience: [y, z] | oidc-issuers=url=a,audience=x;url=b,audience=y,audience=z
-            client-transport-security: {allowed-cn: [a, b]}      | client-cert-allowed-cn=a,b
-            ClientTLSInfo: {CRLFile: revoked.crl}                | client-crl-file=revoked.crl
             self-signed-cert-validity: 0                         | self-signed-cert-validity=1
             """)
     void aValueMeansWhatItsFlagMeans(String content, String flag) throws IOException {
@@ -155,8 +154,19 @@ class ConfigFileTest {
     }
 
     @Test
+    void readsTheKeysThatRestrictClientCertificates() throws IOException {
+        assertThat(read("""
+                        listen-client-urls: https://127.0.0.1:1
+                        client-transport-security: {auto-tls: true, trusted-ca-file: ca.pem, allowed-cn: [a, b]}
+                        ClientTLSInfo: {CRLFile: revoked.crl}
+                        """).configuration(Configurations.ENDPOINT))
+                .containsEntry("client-cert-allowed-cn", new String[] {"a", "b"})
+                .containsEntry("client-crl-file", "revoked.crl");
+    }
+
+    @Test
     void anItemOfAListOfCommonNamesMayHaveAComma() throws IOException {
-        assertThat(read("peer-transport-security: {allowed-cn: ['Doe, Jo']}")
+        assertThat(read("peer-transport-security: {trusted-ca-file: ca.pem, allowed-cn: ['Doe, Jo']}")
                         .settings()
                         .list("peer-cert-allowed-cn"))
                 .containsExactly("Doe, Jo");
@@ -254,10 +264,9 @@ class ConfigFileTest {
 
     @Test
     void warnsOfKeysThatAreNoSettings() throws IOException {
-        assertThat(read("cert-file: c.pem\npeer-transport-security: {cert: c.pem}")
-                        .log())
-                .anyMatch(line -> line.contains("unknown key") && line.contains("\"cert-file\""))
-                .anyMatch(line -> line.contains("unknown key") && line.contains("peer-transport-security.cert"));
+        assertThat(read("auto-tls: false\nsocket-options: {reuse: true}").log())
+                .anyMatch(line -> line.contains("unknown key") && line.contains("\"auto-tls\""))
+                .anyMatch(line -> line.contains("unknown key") && line.contains("socket-options.reuse"));
     }
 
     @ParameterizedTest

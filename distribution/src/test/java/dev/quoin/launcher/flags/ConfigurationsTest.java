@@ -21,14 +21,14 @@ class ConfigurationsTest {
                 "--listen-client-urls=http://127.0.0.1:2,http://127.0.0.1:1",
                 "--advertise-client-urls=http://127.0.0.1:1",
                 "--grpc-keepalive-interval=1h30m",
-                "--client-cert-auth",
+                "--socket-reuse-port",
                 "--quota-backend-bytes=-1");
         assertThat(launched.configuration(Configurations.ENDPOINT))
                 .containsEntry("listen-client-urls", new String[] {"http://127.0.0.1:1", "http://127.0.0.1:2"})
                 .containsEntry("grpc-keepalive-interval", 5_400_000L)
-                .containsEntry("client-cert-auth", true)
+                .containsEntry("socket-reuse-port", true)
                 .containsEntry("max-concurrent-streams", 4_294_967_295L)
-                .containsEntry("host-whitelist", new String[] {"*"})
+                .containsEntry("host-whitelist", new String[0])
                 .doesNotContainKey("name");
         assertThat(launched.configuration(Configurations.MEMBER))
                 .containsEntry("quota-backend-bytes", -1L)

@@ -88,13 +88,15 @@ class LaunchTest {
     }
 
     @Test
-    void ignoresFlagsOfOtherLevelsWithWarning() throws IOException {
+    void ignoresFlagsOfOtherLevelsWithWarningUnlessTheyProtect() throws IOException {
         Launched launched = Launched.with(
                 directory, "--compatibility-level=3.4", "--data-dir=x", "--tls-min-version=TLS1.3", "--max-learners=3");
-        assertThat(launched.configuration(Configurations.ENDPOINT)).containsEntry("tls-min-version", "TLS1.2");
+        assertThat(launched.configuration(Configurations.ENDPOINT)).containsEntry("tls-min-version", "TLS1.3");
         assertThat(launched.log())
                 .filteredOn(line -> line.contains("another version"))
-                .hasSize(2);
+                .singleElement()
+                .asString()
+                .contains("--max-learners");
     }
 
     @Test

@@ -70,23 +70,23 @@ class LevelFlagsTest {
     }
 
     @Test
-    void onlyLevel33ServesV2AndNoCorsByDefault() throws IOException {
+    void onlyLevel33ServesV2ByDefaultAndNoLevelAllowsAnOrigin() throws IOException {
         assertThat(at("3.3").configuration(Configurations.MEMBER)).containsEntry("enable-v2", true);
         assertThat(at("3.3").settings().list("cors")).doesNotContain("*").isNotEmpty();
         assertThat(at("3.4").configuration(Configurations.MEMBER)).containsEntry("enable-v2", false);
-        assertThat(at("3.4").settings().list("cors")).containsExactly("*");
+        assertThat(at("3.4").settings().list("cors")).isEmpty();
         assertThat(at("3.3").plan().orElseThrow().logging().form()).isEqualTo(LineForm.CAPNSLOG);
         assertThat(at("3.3", "--version").out()).startsWith("etcd Version: 3.3.15\n");
     }
 
     @Test
     void caFileRequiresCertificatesAndTrustedCaFileAloneDoesNot() throws IOException {
-        assertThat(at("3.3", "--ca-file=a.pem", "--peer-ca-file=b.pem").configuration(Configurations.ENDPOINT))
+        assertThat(withTls("--ca-file=a.pem", "--peer-ca-file=b.pem").configuration(Configurations.ENDPOINT))
                 .containsEntry("trusted-ca-file", "a.pem")
                 .containsEntry("peer-trusted-ca-file", "b.pem");
-        assertThat(at("3.3", "--trusted-ca-file=a.pem").configuration(Configurations.ENDPOINT))
+        assertThat(withTls("--trusted-ca-file=a.pem").configuration(Configurations.ENDPOINT))
                 .containsEntry("trusted-ca-file", "");
-        assertThat(at("3.3", "--trusted-ca-file=a.pem", "--client-cert-auth").configuration(Configurations.ENDPOINT))
+        assertThat(withTls("--trusted-ca-file=a.pem", "--client-cert-auth").configuration(Configurations.ENDPOINT))
                 .containsEntry("trusted-ca-file", "a.pem");
     }
 
@@ -94,7 +94,7 @@ class LevelFlagsTest {
     void trustsBothCaFiles() throws IOException {
         Path first = Files.writeString(directory.resolve("first.pem"), "first");
         Path second = Files.writeString(directory.resolve("second.pem"), "second");
-        Object both = at("3.3", "--ca-file=" + first, "--trusted-ca-file=" + second)
+        Object both = withTls("--ca-file=" + first, "--trusted-ca-file=" + second)
                 .configuration(Configurations.ENDPOINT)
                 .get("trusted-ca-file");
         assertThat(Path.of(String.valueOf(both))).hasContent("first\nsecond");
@@ -192,6 +192,15 @@ class LevelFlagsTest {
         assertThat(at("3.7", "--feature-gates=FastLeaseKeepAlive=false,PriorityRequest=true")
                         .plan())
                 .isPresent();
+    }
+
+    private Launched withTls(String... flags) throws IOException {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.addAll(List.of(
+                "--auto-tls",
+                "--listen-client-urls=https://127.0.0.1:1",
+                "--advertise-client-urls=https://127.0.0.1:1"));
+        return at("3.3", all.toArray(String[]::new));
     }
 
     private Launched at(String level, String... flags) throws IOException {

@@ -1,6 +1,7 @@
 package dev.quoin.launcher.framework;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.lib.log.EtcdLog;
@@ -41,6 +42,12 @@ final class ConfigurationWatcherTest implements ConfigurationWatcher.Target {
     @AfterEach
     void closeLog() {
         log.close();
+    }
+
+    @Test
+    void aProtectionInAFileThatIsIgnoredStopsTheStart() throws Exception {
+        Files.writeString(file.resolveSibling("dev.quoin.endpoint.cfg"), "metrics = basic\ntrusted-ca-file = ca.pem");
+        assertThatThrownBy(watcher::initial).hasMessageContaining("give the flag --trusted-ca-file");
     }
 
     @Test

@@ -55,6 +55,9 @@ final class ProxyCommandTest {
                 "gateway start --endpoints | Error: flag needs an argument: --endpoints",
                 "gateway start --retry-delay 5 | Error: invalid argument \"5\" for \"--retry-delay\" flag",
                 "grpc-proxy start --trusted-ca-file ca | KeyFile and CertFile must both be present",
+                "grpc-proxy start --auto-tls --client-crl-file r | --client-crl-file needs the authority",
+                "grpc-proxy start --cacert ca --endpoints http://a:1 | --cacert and --cert have no effect",
+                "gateway start --trusted-ca-file ca | --trusted-ca-file verifies only",
                 "grpc-proxy start --tls-min-version TLS1.3 --tls-max-version TLS1.2 | min version (TLS1.3) is greater"
             })
     void refuses(String line, String message) throws IOException {

@@ -43,7 +43,8 @@ record BundleFiles(Path directory, String prefix) {
         bundles.addBundleUpdateHandler(name, this::write);
         List<String> flags = new ArrayList<>(List.of("cert-file=" + file("identity"), "key-file=" + file("identity")));
         if (bundle.getStores().getTrustStore() != null) {
-            flags.addAll(List.of("trusted-ca-file=" + file("ca"), "client-cert-auth=true"));
+            // The CA demands certificates by itself. A peer port may still be plain while the cluster changes to TLS.
+            flags.addAll(List.of("trusted-ca-file=" + file("ca"), "client-cert-auth=" + prefix.isEmpty()));
         }
         return flags.stream().map(flag -> "--" + prefix + flag).toArray(String[]::new);
     }

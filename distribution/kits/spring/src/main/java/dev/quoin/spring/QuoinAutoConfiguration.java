@@ -3,6 +3,7 @@ package dev.quoin.spring;
 import dev.quoin.client.Client;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -43,6 +44,11 @@ public final class QuoinAutoConfiguration {
     @ConditionalOnMissingBean
     Client quoinClient(ClientSettings settings, Environment environment) {
         return settings.connect(Copy.of(environment));
+    }
+
+    @Bean
+    static BeanFactoryPostProcessor quoinTlsPropertyCheck() {
+        return beans -> UnusedProperties.refuseUnknownTls(beans.getBean(ConfigurableEnvironment.class));
     }
 
     @Bean

@@ -36,6 +36,19 @@ final class UnusedProperties implements SmartInitializingSingleton {
         this.beans = beans;
     }
 
+    /** A mistyped TLS property would leave a port or a connection in clear text, so it ends the start before either opens. */
+    static void refuseUnknownTls(ConfigurableEnvironment environment) {
+        List<String> names = names(
+                environment,
+                name -> name.matches("ssl.*|member(?!flags).*(ssl|tls|cert).*")
+                        && !name.matches("(member(peer)?)?sslbundle|" + SERVICE_LINKS));
+        if (!names.isEmpty()) {
+            throw new IllegalStateException(
+                    "Quoin's starter has no property " + String.join(", ", names)
+                            + "; use quoin.ssl.bundle, quoin.member.ssl.bundle, quoin.member.peer-ssl.bundle or quoin.member.flags.*");
+        }
+    }
+
     @Override
     public void afterSingletonsInstantiated() {
         Set<String> known = knownNames();
@@ -87,14 +100,18 @@ final class UnusedProperties implements SmartInitializingSingleton {
         return known;
     }
 
-    private void warn(Predicate<String> unused, String reason) {
-        List<String> names = environment.getPropertySources().stream()
+    private static List<String> names(ConfigurableEnvironment environment, Predicate<String> unused) {
+        return environment.getPropertySources().stream()
                 .flatMap(PropertyNames::of)
                 .filter(name -> unused.test(PropertyNames.plain(name)))
                 .map(ConfigurationPropertyName::toString)
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    private void warn(Predicate<String> unused, String reason) {
+        List<String> names = names(environment, unused);
         if (!names.isEmpty()) {
             LOG.warn("Quoin's starter ignores {}: {}", String.join(", ", names), reason);
         }

@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.tls.LoopbackCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,15 @@ final class UnusedPropertiesTest {
                 .containsOnlyOnce("starter ignores")
                 .contains("ignores quoin.pasword: it has no such property")
                 .doesNotContain("ripe-plum");
+    }
+
+    @Test
+    void aMistypedTlsPropertyEndsTheStart() {
+        for (String name : List.of("quoin.ssl.bundel", "quoin.member.tls.bundle", "quoin.member.client-cert-auth")) {
+            runner.withPropertyValues(name + "=a")
+                    .run(context -> assertThat(context).getFailure().hasMessageContaining("no property " + name));
+        }
+        start(runner.withPropertyValues("quoin.tls.native=false", "quoin.member.flags.tls-min-version=TLS1.3"));
     }
 
     @Test
