@@ -110,7 +110,7 @@ final class PeerPath implements AutoCloseable {
                 trees,
                 checkpoints,
                 state.current(),
-                state.authorizer().store(),
+                state.authorizer(),
                 state.checks());
     }
 

@@ -48,22 +48,22 @@ class RoundTripsTest {
 
     @Test
     void requestsTakeTheRoundTripsOfTheTable() throws IOException {
-        requireCounts(table().stream()
+        requireCounts(table(false).stream()
                 .filter(row -> !row.method().matches("Auth.*|User.*|Role.*"))
                 .toList());
     }
 
     @Test
     @Tag("ci")
-    void requestsTakeTheSameRoundTripsWithAuthentication() throws IOException {
+    void requestsTakeTheRoundTripsOfTheTableWithAuthentication() throws IOException {
         enableAuthentication();
-        requireCounts(table());
-        assertThat(roundTrips(() -> cluster.call(follower, "AuthDisable", ""))).isEqualTo(2);
+        requireCounts(table(true));
+        assertThat(roundTrips(() -> cluster.call(follower, "AuthDisable", ""))).isEqualTo(4);
     }
 
     @Test
     void everyMethodIsCounted() throws IOException {
-        assertThat(Stream.concat(table().stream().map(Row::method), SINGLE.stream()))
+        assertThat(Stream.concat(table(true).stream().map(Row::method), SINGLE.stream()))
                 .hasSameElementsAs(
                         OpenedServices.methods(DistantCluster.member(leader).service())
                                 .keySet());
@@ -192,12 +192,13 @@ class RoundTripsTest {
         cluster.logIn("root", "p");
     }
 
-    private static List<Row> table() throws IOException {
+    private static List<Row> table(boolean authentication) throws IOException {
         try (InputStream file = requireNonNull(RoundTripsTest.class.getResourceAsStream("/round-trips.txt"))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .map(Row::parse)
+                    .filter(line -> !line.startsWith(authentication ? "-" : "+"))
+                    .map(line -> Row.parse(line.replaceFirst("^[-+]", "")))
                     .toList();
         }
     }

@@ -8,14 +8,17 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.access.filter.ClientRequest;
 import dev.quoin.server.access.filter.FilterChain;
 import dev.quoin.server.access.login.ExternalLogins;
 import dev.quoin.server.access.policy.Authorizer;
+import dev.quoin.server.access.policy.Permit;
 import dev.quoin.server.access.policy.Requirement;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.proposal.ReadIndexes;
@@ -112,12 +115,25 @@ public final class AuthorizationFilter implements AutoCloseable {
             // Authentication may have been enabled by entries that this member has yet to apply.
             whenCaughtUp(call, failure -> decide(call, reply, serve));
         } else if (refusal(state, call) == null) {
-            permitted(call, state, reply, serve);
+            if (state.enabled() && needsCurrentRights(call)) {
+                catchUp(call, reply, serve);
+            } else {
+                permitted(call, state, reply, serve);
+            }
         } else if (!unverified(caller)) {
             catchUp(call, reply, serve);
         } else if (!verifier.execute(() -> verify(call, reply, serve), reply::failed)) {
             reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
         }
+    }
+
+    /**
+     * Whether the check at apply may overlook that the caller has lost its password or its right. A member that lags does not know
+     * of that yet, so it catches up with the leader before it proposes such a call.
+     */
+    private boolean needsCurrentRights(Call call) {
+        return !call.caller().isLocal()
+                && (call.administers() || (call.writesOnlyNested() && authorizer.rules() == CompatibilityLevel.V3_4));
     }
 
     /** Why the call is refused in this member's current auth state, or null. Does not catch up with the leader. */
@@ -132,6 +148,14 @@ public final class AuthorizationFilter implements AutoCloseable {
                 : refusal;
     }
 
+    /** Why a read that was admitted in a state is refused now, or null. Records the refusal. */
+    @Nullable
+    MemberException recheck(Call call, AuthState admitted) {
+        AuthState now = store.state();
+        MemberException refusal = now == admitted ? null : refusal(now, call);
+        return refusal == null ? null : refused(call, refusal);
+    }
+
     /** Refuses a response that lists a key which the caller may not read. The leader may know more keys than this member. */
     public Reply<LeaseTimeToLiveResponse> readableKeys(Call call, Reply<LeaseTimeToLiveResponse> reply) {
         return new FilteredReply<>(reply) {
@@ -143,6 +167,16 @@ public final class AuthorizationFilter implements AutoCloseable {
                 return refusal == null ? null : refused(call, refusal);
             }
         };
+    }
+
+    /** See {@link Authorizer#permit}. */
+    public Permit permit(Caller caller) {
+        return authorizer.permit(caller);
+    }
+
+    /** Breaks off the download of a snapshot when its caller loses the right to it. */
+    public Reply<PinnedImage> whilePermitted(Call call, Reply<PinnedImage> reply) {
+        return LongResponse.begin(permit(call.caller()), call.requirement()).of(reply);
     }
 
     /** Records a refusal. The denial of a health check is the answer that its caller has asked for, but a bad token is always recorded. */
@@ -205,7 +239,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             return;
         }
         store.verify(Authorizer.token(call.caller()));
-        if (unverified(call.caller()) || refusal(call) == null) {
+        if (unverified(call.caller()) || (refusal(call) == null && !needsCurrentRights(call))) {
             decide(call, reply, serve);
         } else {
             catchUp(call, reply, serve);
@@ -293,8 +327,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             return null;
         }
         return call.method().equals("Watch")
-                ? new MemberException(
-                        EtcdError.Code.UNAVAILABLE, EtcdError.INVALID_AUTH_TOKEN.text() + ": the login has expired")
+                ? Permit.loginExpired()
                 : new MemberException(EtcdError.INVALID_AUTH_TOKEN);
     }
 
@@ -314,7 +347,7 @@ public final class AuthorizationFilter implements AutoCloseable {
 
     private <T> Reply<T> checked(Call call, AuthState admitted, Reply<T> reply) {
         if (call.kind().reads()) {
-            return new Rechecked<>(call, admitted, reply);
+            return new RecheckedRead<>(this, call, admitted, reply);
         }
         return store.auditLog() == null ? reply : new Audited<>(call, reply);
     }
@@ -323,25 +356,6 @@ public final class AuthorizationFilter implements AutoCloseable {
     public void close() {
         closed = true;
         verifier.close();
-    }
-
-    /** Checks a read again before its response leaves: it may have seen data written after the caller lost its permission. */
-    private final class Rechecked<T> extends FilteredReply<T> {
-        private final Call call;
-        private final AuthState admitted;
-
-        Rechecked(Call call, AuthState admitted, Reply<T> reply) {
-            super(reply);
-            this.call = call;
-            this.admitted = admitted;
-        }
-
-        @Override
-        protected @Nullable MemberException succeeded(@Nullable T response) {
-            AuthState now = store.state();
-            MemberException refusal = now == admitted ? null : refusal(now, call);
-            return refusal == null ? null : refused(call, refusal);
-        }
     }
 
     private final class Audited<T> extends FilteredReply<T> {

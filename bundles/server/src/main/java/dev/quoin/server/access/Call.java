@@ -7,6 +7,7 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.access.policy.Requirement;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,20 @@ public record Call(
                 && range.getCountOnly()
                 && range.getKey().equals(HEALTH)
                 && range.getRangeEnd().equals(AFTER_HEALTH);
+    }
+
+    /** Whether it changes something that needs the role root. */
+    boolean administers() {
+        return kind == Kind.WRITE && requirement.equals(Requirement.ROOT);
+    }
+
+    /** Whether it is a transaction whose compares and writes are all nested, which etcd 3.4 applies without any check. */
+    boolean writesOnlyNested() {
+        return kind == Kind.WRITE
+                && request instanceof TxnRequest txn
+                && txn.getCompareCount() == 0
+                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .noneMatch(op -> op.hasRequestPut() || op.hasRequestDeleteRange());
     }
 
     /** How a request is served. */

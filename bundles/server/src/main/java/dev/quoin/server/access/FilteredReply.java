@@ -19,6 +19,16 @@ public abstract class FilteredReply<T> implements Reply<T> {
         return null;
     }
 
+    /** The response to send, once it has not been refused. */
+    protected T passed(T response) {
+        return response;
+    }
+
+    /** The pieces to send, once they have not been refused. */
+    protected <P> Pieces<P> passedInPieces(Pieces<P> pieces) {
+        return pieces;
+    }
+
     /** The failure to send. */
     protected MemberException failure(MemberException failure) {
         return failure;
@@ -28,7 +38,7 @@ public abstract class FilteredReply<T> implements Reply<T> {
     public final void done(T response) {
         MemberException refusal = succeeded(response);
         if (refusal == null) {
-            reply.done(response);
+            reply.done(passed(response));
             return;
         }
         if (response instanceof Pieces<?> pieces) {
@@ -41,7 +51,7 @@ public abstract class FilteredReply<T> implements Reply<T> {
     public final void doneInPieces(int bytes, Pieces<ByteString> pieces) {
         MemberException refusal = succeeded(null);
         if (refusal == null) {
-            reply.doneInPieces(bytes, pieces);
+            reply.doneInPieces(bytes, passedInPieces(pieces));
         } else {
             pieces.close();
             failed(refusal);

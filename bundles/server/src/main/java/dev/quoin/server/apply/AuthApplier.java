@@ -38,7 +38,7 @@ public final class AuthApplier {
         }
         if (entry.hasAuthenticate() || (Authorizer.changesAuth(entry) && authorizer.installed())) {
             try {
-                return withToken(authorizer.store().apply(txn, entry, index, authorizer.rules()));
+                return withToken(authorizer.apply(txn, entry, index));
             } catch (MemberException e) {
                 return Outcome.failed(e);
             }

@@ -255,7 +255,8 @@ public final class Dispatcher
                 diagnosed(caller),
                 call,
                 reply,
-                (member, checked) -> member.maintenance().snapshot(checked));
+                (member, checked) ->
+                        member.maintenance().snapshot(member.filter().whilePermitted(call, checked)));
     }
 
     @Override

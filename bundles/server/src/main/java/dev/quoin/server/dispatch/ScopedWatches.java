@@ -1,9 +1,13 @@
 package dev.quoin.server.dispatch;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.mvcc.DuplicateWatchIdException;
+import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
+import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.rights.CallerListener;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
@@ -13,12 +17,13 @@ import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.access.Call;
 import dev.quoin.server.access.Call.Kind;
 import dev.quoin.server.access.CountedWatchStream;
+import dev.quoin.server.access.WatchPermits;
 import dev.quoin.server.service.kv.ForwardingWatchStream;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** One bundle's watch streams. A stream ends with the member, with the scope, or when its listener throws. */
+/** One bundle's watch streams. A stream ends with the member, with the scope, or when its listener throws. A client's watcher also ends with its right. */
 public final class ScopedWatches implements WatchRequests {
     private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
 
@@ -74,7 +79,6 @@ public final class ScopedWatches implements WatchRequests {
         return member == null ? 0 : member.watcherCounts().getOrDefault(user, 0);
     }
 
-    /** As in etcd, permissions are checked only when a watcher is created. */
     private static Call call(Caller caller, WatchCreateRequest request, @Nullable CountedWatchStream stream) {
         ByteString key = request.getKey().isEmpty() ? LEAST_KEY : request.getKey();
         return new Call(caller, "Watch", request, Kind.READ, access -> access.read(key, request.getRangeEnd()), stream);
@@ -92,17 +96,43 @@ public final class ScopedWatches implements WatchRequests {
         private final CountedWatchStream stream;
         private final boolean acceptsPieces;
 
+        /** Null if the stream watches for the member itself. */
+        private final @Nullable WatchPermits permits;
+
         Stream(Scope scope, MemberRequests member, WatchListener listener, Runnable stopped) throws MemberException {
             this.scope = scope;
             this.executor = member.executor();
             this.listener = listener;
             this.acceptsPieces = listener.acceptsPieces();
             this.stopped = stopped;
+            this.permits = listener instanceof CallerListener client
+                    ? new WatchPermits(member.filter().permit(client.caller()), client.ownKey(), new Withdrawn(client))
+                    : null;
             this.stream = new CountedWatchStream(member.watcherCounts(), member.watches(), this, this::notifyStopped);
+            if (permits != null) {
+                permits.start();
+            }
+        }
+
+        @Override
+        public long create(WatchSpec spec) throws DuplicateWatchIdException, EmptyWatchRangeException {
+            return permits == null ? stream.create(spec) : permits.create(stream, spec);
+        }
+
+        @Override
+        public boolean cancel(long watchId) {
+            boolean known = stream.cancel(watchId);
+            if (permits != null) {
+                permits.forget(watchId);
+            }
+            return known;
         }
 
         @Override
         public boolean offer(long watchId, WatchEvents events) {
+            if (permits != null && !permits.allows(watchId)) {
+                return true;
+            }
             return SafeCaller.call(() -> !over.get() && listener.offer(watchId, events), failure -> {
                 scope.failed(failure);
                 endAfterFailure();
@@ -117,7 +147,11 @@ public final class ScopedWatches implements WatchRequests {
 
         @Override
         public void compacted(long watchId, long compactRevision) {
-            if (!over.get() && !scope.run(() -> listener.compacted(watchId, compactRevision))) {
+            tell(() -> listener.compacted(watchId, compactRevision));
+        }
+
+        private void tell(Runnable callback) {
+            if (!over.get() && !scope.run(callback)) {
                 endAfterFailure();
             }
         }
@@ -139,7 +173,7 @@ public final class ScopedWatches implements WatchRequests {
 
         @Override
         public void end() {
-            stream.close();
+            release();
             notifyStopped();
         }
 
@@ -152,7 +186,32 @@ public final class ScopedWatches implements WatchRequests {
         public void close() {
             over.set(true);
             scope.remove(this);
+            release();
+        }
+
+        private void release() {
             stream.close();
+            if (permits != null) {
+                permits.close();
+            }
+        }
+
+        private final class Withdrawn implements WatchPermits.Listener {
+            private final CallerListener client;
+
+            Withdrawn(CallerListener client) {
+                this.client = client;
+            }
+
+            @Override
+            public void withdrawn(long watchId, MemberException reason) {
+                tell(() -> client.withdrawn(watchId, reason));
+            }
+
+            @Override
+            public void loginEnded(MemberException reason) {
+                tell(() -> client.loginEnded(reason));
+            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.quoin.server.snapshot;
 
-import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.CopiedFiles;
@@ -11,6 +10,7 @@ import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.DataDirectory;
@@ -40,7 +40,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private final SnapshotTrees trees;
     private final Checkpoints checkpoints;
     private final CurrentState current;
-    private final AuthStore auth;
+    private final Authorizer auth;
     private final SnapshotChecks checks;
     private final MemberExecutors.Timer timer;
     private volatile boolean underWay;
@@ -57,7 +57,7 @@ public final class SnapshotInstall implements AutoCloseable {
             SnapshotTrees trees,
             Checkpoints checkpoints,
             CurrentState current,
-            AuthStore auth,
+            Authorizer auth,
             SnapshotChecks checks) {
         this.checks = checks;
         this.auth = auth;
@@ -86,7 +86,7 @@ public final class SnapshotInstall implements AutoCloseable {
         try {
             checks.checkStore(next.store());
             // Before the switch, so that the new keys are never read with the old permissions.
-            auth.reload(next.store());
+            auth.reload(current.get().store(), next.store());
             dependencies.backend().activate(next.store());
         } catch (IOException | RuntimeException e) {
             next.keyValues().close();

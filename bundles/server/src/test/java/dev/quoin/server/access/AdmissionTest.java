@@ -162,6 +162,17 @@ class AdmissionTest {
         assertThat(granted.response()).isEqualTo(SERVED);
     }
 
+    @Test
+    void aMemberThatLagsDoesNotProposeWhatAFormerAdministratorAsks() throws Exception {
+        apply("auth_user_grant_role { user: 'alice' role: 'root' }");
+        RecordedReply<String> reply = admit(new Call(ALICE, "MemberAdd", null, Kind.WRITE, Requirement.ROOT));
+        assertThat(reply.answered()).isFalse();
+
+        apply("auth_user_revoke_role { name: 'alice' role: 'root' }");
+        catchUp();
+        assertThat(reply.failure()).isEqualTo(DENIED);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {APPLIED, APPLIED + 1})
     void aTokenFromEntriesThatAreNotAppliedWaitsForThem(long index) throws Exception {

@@ -21,6 +21,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.access.Call.Kind;
 import dev.quoin.server.access.filter.FilterChain;
+import dev.quoin.server.access.policy.Access;
 import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.access.policy.Requirement;
 import dev.quoin.server.concurrent.ThreadExecutors;
@@ -158,9 +159,7 @@ class AuthorizationFilterTest {
     private FutureReply<String> write(Caller caller, @Nullable Message request) {
         FutureReply<String> reply = new FutureReply<>();
         filter.admit(
-                new Call(caller, "Put", request, Kind.WRITE, Requirement.ROOT),
-                reply,
-                checked -> checked.done("served"));
+                new Call(caller, "Put", request, Kind.WRITE, Access::root), reply, checked -> checked.done("served"));
         return reply;
     }
 

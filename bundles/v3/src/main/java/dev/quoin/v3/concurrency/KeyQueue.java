@@ -169,7 +169,8 @@ final class KeyQueue {
                     }
                     long next = found.getHeader().getRevision() + 1;
                     return session.nextEvents(
-                                    new WatchSpec(0, found.getKvs(0).getKey(), null, next, true, false, false))
+                                    new WatchSpec(0, found.getKvs(0).getKey(), null, next, true, false, false),
+                                    ticket.key())
                             .thenApply(deletion -> false);
                 })
                 .thenAccept(first -> {

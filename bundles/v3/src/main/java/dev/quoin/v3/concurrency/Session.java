@@ -6,9 +6,9 @@ import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.WatchEvents;
-import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.rights.CallerListener;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
@@ -152,6 +152,11 @@ final class Session {
 
     /** The first batch of events of a watch; empty if its start revision has been compacted. */
     CompletableFuture<List<Event>> nextEvents(WatchSpec spec) {
+        return nextEvents(spec, ByteString.EMPTY);
+    }
+
+    /** As {@link #nextEvents(WatchSpec)}, for a wait that also ends when the caller may no longer write its own key. */
+    CompletableFuture<List<Event>> nextEvents(WatchSpec spec, ByteString ownKey) {
         CompletableFuture<List<Event>> events = new CompletableFuture<>();
         waiting = events;
         if (cancelled) {
@@ -164,14 +169,15 @@ final class Session {
             request.setRangeEnd(end);
         }
         return this.<WatchCreateRequest>ask(reply -> member.watches().authorize(caller, request.build(), reply))
-                .thenCompose(permitted -> events.isDone() ? events : watch(spec, events));
+                .thenCompose(permitted -> events.isDone() ? events : watch(spec, ownKey, events));
     }
 
-    private CompletableFuture<List<Event>> watch(WatchSpec spec, CompletableFuture<List<Event>> events) {
+    private CompletableFuture<List<Event>> watch(
+            WatchSpec spec, ByteString ownKey, CompletableFuture<List<Event>> events) {
         login.start(member);
         try {
             Runnable stopped = () -> events.completeExceptionally(new MemberException(EtcdError.STOPPED));
-            WatchStream stream = member.watches().open(new FirstBatch(events), () -> loop.later(stopped));
+            WatchStream stream = member.watches().open(new FirstBatch(ownKey, events), () -> loop.later(stopped));
             var unused = events.whenComplete((batch, failure) -> stream.close());
             stream.create(spec);
         } catch (MemberException | DuplicateWatchIdException | EmptyWatchRangeException e) {
@@ -216,12 +222,34 @@ final class Session {
         void send(Reply<R> reply) throws MemberException;
     }
 
-    private final class FirstBatch implements WatchListener {
+    private final class FirstBatch implements CallerListener {
+        private final ByteString ownKey;
         private final CompletableFuture<List<Event>> events;
         private volatile boolean taken;
 
-        FirstBatch(CompletableFuture<List<Event>> events) {
+        FirstBatch(ByteString ownKey, CompletableFuture<List<Event>> events) {
+            this.ownKey = ownKey;
             this.events = events;
+        }
+
+        @Override
+        public Caller caller() {
+            return caller;
+        }
+
+        @Override
+        public ByteString ownKey() {
+            return ownKey;
+        }
+
+        @Override
+        public void withdrawn(long watchId, MemberException reason) {
+            loginEnded(reason);
+        }
+
+        @Override
+        public void loginEnded(MemberException reason) {
+            loop.later(() -> events.completeExceptionally(reason));
         }
 
         @Override

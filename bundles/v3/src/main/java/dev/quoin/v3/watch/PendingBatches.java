@@ -39,10 +39,14 @@ final class PendingBatches {
     /**
      * The content of one response to a watcher.
      *
-     * @param events the member's batches in order; empty if the watcher was cancelled because its revisions are compacted
+     * @param events the member's batches in order; empty if the watcher was cancelled
      * @param bytes the approximate size of the events
+     * @param cancelReason why the watcher has lost its permission, or the empty string
      */
-    record Batch(long watchId, List<WatchEvents> events, long bytes, long compactRevision) {
+    record Batch(long watchId, List<WatchEvents> events, long bytes, long compactRevision, String cancelReason) {
+        Batch(long watchId, List<WatchEvents> events, long bytes, long compactRevision) {
+            this(watchId, events, bytes, compactRevision, "");
+        }
 
         /** Returns whether the response has events. A progress notification and a cancellation have none. */
         boolean hasEvents() {
@@ -110,6 +114,13 @@ final class PendingBatches {
     synchronized void compacted(long watchId, long compactRevision) {
         if (!closed) {
             queue.add(new Batch(watchId, List.of(), 0, compactRevision));
+        }
+    }
+
+    /** As {@link #compacted}, for a watcher that has lost its permission. */
+    synchronized void withdrawn(long watchId, String reason) {
+        if (!closed) {
+            queue.add(new Batch(watchId, List.of(), 0, 0, reason));
         }
     }
 

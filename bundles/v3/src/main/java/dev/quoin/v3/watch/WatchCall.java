@@ -5,8 +5,8 @@ import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.EventPieces;
 import dev.quoin.api.mvcc.WatchEvents;
-import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.rights.CallerListener;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
@@ -27,6 +27,7 @@ import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * loop: requests, frames, and what is answered to requests. So the answer to a create request always leaves before the
  * watcher's first batch, and no batch leaves after the answer to a cancel request.
  */
-final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchListener, LeaderMonitor.Dependent {
+final class WatchCall extends ServerCall.Listener<WatchRequest> implements CallerListener, LeaderMonitor.Dependent {
 
     /** Watch id in answers that belong to no watcher. */
     private static final long NO_WATCHER = -1;
@@ -78,7 +79,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private void open(MemberSlot slot, boolean requiresLeader) {
         try {
             Member present = slot.require(requiresLeader);
-            stream = present.watches().open(this, () -> shared.loop.later(() -> end(whyStopped(present))));
+            stream = present.watches()
+                    .open(this, () -> shared.loop.later(() -> end(StreamEnd.whyStopped(present, this))));
             member = present;
         } catch (MemberException e) {
             end(Statuses.of(e));
@@ -90,16 +92,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         call.setOnReadyThreshold(Outbox.READY_BYTES.get());
         call.sendHeaders(new Metadata());
         readOn();
-    }
-
-    /** A member ends its streams when it stops or is fenced. They get the status that a new stream would get. */
-    private Status whyStopped(Member present) {
-        try {
-            present.watches().open(this, () -> {}).close();
-            return Statuses.of(EtcdError.STOPPED);
-        } catch (MemberException e) {
-            return Statuses.of(e.code() == EtcdError.CORRUPT.code() ? EtcdError.CORRUPT : EtcdError.STOPPED);
-        }
     }
 
     // From the member, on its threads.
@@ -125,6 +117,23 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         announce();
     }
 
+    @Override
+    public Caller caller() {
+        return caller;
+    }
+
+    @Override
+    public void withdrawn(long watchId, MemberException reason) {
+        // In the queue, so that no progress notification overtakes it and hides the events that the watcher has missed.
+        pending.withdrawn(watchId, Objects.requireNonNullElse(WatchPermit.cancelReason(reason), reason.text()));
+        announce();
+    }
+
+    @Override
+    public void loginEnded(MemberException reason) {
+        shared.loop.later(() -> end(Statuses.of(reason)));
+    }
+
     private void announce() {
         if (pending.announce()) {
             shared.loop.later(this::flush);
@@ -143,7 +152,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(open, member, request.getCreateRequest());
             case CANCEL_REQUEST ->
-                cancel(open, member, request.getCancelRequest().getWatchId());
+                cancel(open, member, request.getCancelRequest().getWatchId(), "");
             case PROGRESS_REQUEST -> open.requestProgress(NO_WATCHER);
             // etcd ignores requests of an unknown type.
             case REQUESTUNION_NOT_SET -> {}
@@ -255,7 +264,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 .setCancelReason(reason == null ? "" : reason));
     }
 
-    private void cancel(WatchStream open, Member present, long watchId) {
+    private void cancel(WatchStream open, Member present, long watchId, String reason) {
         Watching watching = watchers.get(watchId);
         if (watching == null) {
             return;
@@ -268,7 +277,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         send(WatchResponse.newBuilder()
                 .setHeader(present.header())
                 .setWatchId(watchId)
-                .setCanceled(true));
+                .setCanceled(true)
+                .setCancelReason(reason));
     }
 
     private void requestProgress(long watchId) {
@@ -293,7 +303,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 break;
             }
             long began = System.nanoTime();
-            write(batch, present);
+            write(batch, open, present);
             drained = outbox.write();
             shared.meters.sent(batch.eventCount(), System.nanoTime() - began);
         }
@@ -313,11 +323,13 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         }
     }
 
-    private void write(PendingBatches.Batch batch, Member present) {
+    private void write(PendingBatches.Batch batch, WatchStream open, Member present) {
         long watchId = batch.watchId();
         List<WatchEvents> events = batch.events();
         Watching watching = watchers.get(watchId);
-        if (events.isEmpty()) {
+        if (!batch.cancelReason().isEmpty()) {
+            cancel(open, present, watchId, batch.cancelReason());
+        } else if (events.isEmpty()) {
             writeCompacted(watchId, batch.compactRevision(), present);
         } else if (watching != null && events.get(0) instanceof EventPieces large) {
             shared.frames.lazy(watchId, large, present, watching.fragment()).forEach(outbox::add);

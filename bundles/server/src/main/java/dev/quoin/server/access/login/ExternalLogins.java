@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A login expires by the clock of the member that is called. Watch streams, {@code Observe}, and a waiting
  * {@code Lock} or {@code Campaign} then end with {@code UNAVAILABLE}, and a keep-alive stream ends at its next renewal.
- * A request that waits for a filter past the expiry is refused. Streams also end within a second when their user is
+ * A request that waits for a filter past the expiry is refused. Streams also end when their user is
  * deleted, and within about a minute when no authenticator accepts their bearer token any more. While an authenticator
  * fails, starts or waits for a service, open watches go on until their login expires.
  *
- * <p>The gRPC proxy's cache may answer for 10 s after a login has expired. A follower forwards {@code member promote}
+ * <p>A follower forwards {@code member promote}
  * with the caller's token, so the leader must accept that token too.
  */
 public final class ExternalLogins implements AutoCloseable {

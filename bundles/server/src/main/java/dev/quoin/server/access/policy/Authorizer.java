@@ -3,6 +3,8 @@ package dev.quoin.server.access.policy;
 import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.Identity;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
@@ -11,6 +13,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.access.login.ExternalLogins;
 import dev.quoin.server.access.policy.Access.Scope;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -32,6 +35,7 @@ public final class Authorizer {
     private final Supplier<Lessor> lessor;
     private final boolean clientCertAuth;
     private final Predicate<CompatibilityLevel> appliesFrom;
+    private final Withdrawals withdrawals;
 
     /** Without authenticators. */
     public Authorizer(
@@ -57,6 +61,7 @@ public final class Authorizer {
         this.lessor = lessor;
         this.clientCertAuth = clientCertAuth;
         this.appliesFrom = appliesFrom;
+        this.withdrawals = new Withdrawals(store.state().revision());
     }
 
     public AuthStore store() {
@@ -65,6 +70,31 @@ public final class Authorizer {
 
     public ExternalLogins logins() {
         return logins;
+    }
+
+    public Withdrawals withdrawals() {
+        return withdrawals;
+    }
+
+    /** For a call that goes on after it has been permitted. */
+    public Permit permit(Caller caller) {
+        return new Permit(this, caller);
+    }
+
+    /** See {@link AuthStore#apply}. The apply thread. */
+    public String apply(StoreTxn txn, InternalRaftRequest entry, long index) throws MemberException {
+        String token = store.apply(txn, entry, index, rules());
+        if (!entry.hasAuthenticate()) {
+            withdrawals.applied(entry, store.state());
+        }
+        return token;
+    }
+
+    /** Takes the users and roles of a snapshot's store, before that replaces the former one. The apply thread. */
+    public void reload(StateStore former, StateStore next) throws IOException {
+        AuthState before = store.state();
+        store.reload(next);
+        withdrawals.reloaded(before, store.state(), former, next);
     }
 
     /** Whether the auth bundle is installed. */
@@ -122,7 +152,12 @@ public final class Authorizer {
         Identity identity = identify(state, caller);
         return identity == null
                 ? new MemberException(EtcdError.INVALID_AUTH_TOKEN)
-                : refusal(new Access(state, identity, lessor.get(), Scope.FULL, rules()), requirement);
+                : refusal(state, identity, requirement);
+    }
+
+    @Nullable
+    MemberException refusal(AuthState state, Identity identity, Requirement requirement) {
+        return refusal(new Access(state, identity, lessor.get(), Scope.FULL, rules()), requirement);
     }
 
     /** Why a committed entry is not applied, or null. The apply thread. */
@@ -190,11 +225,16 @@ public final class Authorizer {
     }
 
     /** Null for an invalid token. A token takes precedence over a certificate. */
-    private @Nullable Identity identify(AuthState state, Caller caller) {
+    @Nullable
+    Identity identify(AuthState state, Caller caller) {
         if (!caller.token().isEmpty()) {
             String token = token(caller);
             Identity own = store.identify(token);
-            return own != null ? own : logins.identify(state, token);
+            if (own == null) {
+                return logins.identify(state, token);
+            }
+            // A JWT stays validly signed after its user's password has changed.
+            return withdrawals.hasEnded(state, own) ? null : own;
         }
         if (caller.isLocal()) {
             return new Identity(AuthState.ROOT, state.revision());

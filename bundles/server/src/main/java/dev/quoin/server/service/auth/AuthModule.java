@@ -23,6 +23,7 @@ public final class AuthModule {
             MemberContext member, RequestPipeline pipeline, Authorizer authorizer, ProtocolVersions protocols) {
         this.authorizer = authorizer;
         timer = pipeline.timer();
+        authorizer.withdrawals().notifyOn(timer::now);
         MemberDependencies dependencies = member.dependencies();
         filter = new AuthorizationFilter(
                 authorizer,

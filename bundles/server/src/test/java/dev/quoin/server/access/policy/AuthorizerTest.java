@@ -94,7 +94,7 @@ class AuthorizerTest {
         try (KeyValueState state = new KeyValueState(clock);
                 AuthStore store = new BucketAuthStores(clock).open(state.store, AuthOptions.DEFAULTS)) {
             setUp(state, store);
-            Identity old = new Identity("root", store.state().revision() - 1);
+            Identity old = new Identity("root", store.state().revision());
             Function<CompatibilityLevel, Access> at =
                     rules -> new Access(store.state(), old, state.keyValues.lessor(), Access.Scope.FULL, rules);
 
@@ -103,9 +103,9 @@ class AuthorizerTest {
                     new Class<?>[] {AuthStore.class},
                     (proxy, method, arguments) ->
                             method.getName().equals("identify") ? old : method.invoke(store, arguments));
-            assertThat(new Authorizer(withOldTokens, () -> null, false, level -> true)
-                            .revoker(new Caller("token", ""))
-                            .revision())
+            Authorizer authorizer = new Authorizer(withOldTokens, () -> null, false, level -> true);
+            apply(state, store, "auth_role_add { name: 'later' }");
+            assertThat(authorizer.revoker(new Caller("token", "")).revision())
                     .isGreaterThan(store.state().revision());
             assertThatThrownBy(() -> at.apply(CompatibilityLevel.V3_4).revokeLease(1))
                     .hasMessage(EtcdError.AUTH_OLD_REVISION.text());
