@@ -289,7 +289,7 @@ final class ReplicatedTree implements V2Store {
 
     @Override
     public byte[] statistics() {
-        statistics.set(Statistic.WATCHERS, watches.count());
+        statistics.set(Statistic.WATCHERS, watches.ofClients());
         return TreeEncoder.statistics(new JsonOutput(), statistics).take();
     }
 
@@ -339,8 +339,8 @@ final class ReplicatedTree implements V2Store {
     @Override
     public V2Watch watch(String rawPath, boolean recursive, boolean stream, long since, V2Watcher watcher)
             throws V2Exception {
-        meters.watchRequested();
         String path = NodePath.clean(rawPath);
+        watches.countRequest(path);
         lock.readLock().lock();
         try {
             long first = since == 0 ? index + 1 : since;

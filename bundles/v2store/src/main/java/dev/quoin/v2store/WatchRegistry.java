@@ -16,9 +16,16 @@ import java.util.Set;
  */
 final class WatchRegistry {
 
+    /**
+     * The directory of users and roles. No client can watch it. The member does, to learn of withdrawn rights, so such a watch also
+     * sees hidden names, and is left out of the statistics.
+     */
+    private static final String ACCOUNTS = "/2";
+
     private final Map<String, Set<Registration>> byPath = new HashMap<>();
     private final TreeMeters meters;
     private volatile int count;
+    private volatile int ofClients;
     private boolean closed;
 
     WatchRegistry(TreeMeters meters) {
@@ -27,6 +34,16 @@ final class WatchRegistry {
 
     int count() {
         return count;
+    }
+
+    int ofClients() {
+        return ofClients;
+    }
+
+    void countRequest(String path) {
+        if (!path.equals(ACCOUNTS)) {
+            meters.watchRequested();
+        }
     }
 
     /** Registers a watch on a clean path for the events from {@code since} on. */
@@ -49,6 +66,9 @@ final class WatchRegistry {
         while (slash >= 0 && !key.startsWith("/_", slash)) {
             deliver(slash == 0 ? NodePath.ROOT : key.substring(0, slash), event, true);
             slash = key.lastIndexOf('/', slash - 1);
+        }
+        if (slash >= ACCOUNTS.length() && key.startsWith(ACCOUNTS + "/")) {
+            deliver(ACCOUNTS, event, true);
         }
     }
 
@@ -93,7 +113,7 @@ final class WatchRegistry {
     private synchronized boolean register(Registration watch) {
         if (!closed) {
             byPath.computeIfAbsent(watch.path, path -> new HashSet<>()).add(watch);
-            adjust(1);
+            adjust(watch, 1);
         }
         return !closed;
     }
@@ -106,13 +126,16 @@ final class WatchRegistry {
         if (watches.isEmpty()) {
             byPath.remove(watch.path);
         }
-        adjust(-1);
+        adjust(watch, -1);
         return true;
     }
 
-    private synchronized void adjust(int change) {
+    private synchronized void adjust(Registration watch, int change) {
         count += change;
-        meters.watchers(change);
+        if (!watch.path.equals(ACCOUNTS)) {
+            ofClients += change;
+            meters.watchers(change);
+        }
     }
 
     private final class Registration implements V2Watch {

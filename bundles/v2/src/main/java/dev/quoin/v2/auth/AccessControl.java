@@ -3,14 +3,16 @@ package dev.quoin.v2.auth;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.v2.store.KeyStore;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides who may make a v2 request. Users and roles are read again for each one, so a change takes effect at once. If
+ * Decides who may make one v2 request. Users and roles are read again for each one, so a change takes effect at once. If
  * they cannot be read the future fails, and the request with it.
  *
  * <p>The role {@code root} may do everything, and {@code /v2/auth} needs that role. Permissions are checked on the
@@ -23,13 +25,25 @@ public final class AccessControl {
     private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
     private static final String BASIC = "Basic ";
 
+    /** A stored record on which a decision rests. */
+    private record Seen(String path, Optional<String> value) {}
+
+    private final KeyStore store;
+
+    /** What the last decision about a key has read: the flag, the user and at most all of its roles. */
+    private final List<Seen> seen = Collections.synchronizedList(new ArrayList<>());
+
     private final AuthRecords records;
     private final Passwords passwords;
     private final boolean certificateNames;
 
     /** @param certificateNames whether a verified certificate's common name identifies a user */
     public AccessControl(KeyStore store, Passwords passwords, boolean certificateNames) {
-        this.records = new AuthRecords(store);
+        this.store = store;
+        this.records = new AuthRecords(path -> store.value(path).thenApply(value -> {
+            seen.add(new Seen(path, value));
+            return value;
+        }));
         this.passwords = passwords;
         this.certificateNames = certificateNames;
     }
@@ -51,9 +65,20 @@ public final class AccessControl {
 
     /** Whether the caller may read or write a key, as the request's method says. */
     public CompletableFuture<Boolean> mayAccess(HttpRequest request, String key, boolean recursive) {
+        seen.clear();
         return records.enabled()
                 .thenCompose(enabled ->
                         enabled ? caller(request).thenCompose(user -> permits(user, request, key, recursive)) : YES);
+    }
+
+    /** Whether a request that {@link #mayAccess} has permitted still is. It decides anew only if a record that it read has changed. */
+    public CompletableFuture<Boolean> mayStillAccess(HttpRequest request, String key, boolean recursive) {
+        CompletableFuture<Boolean> unchanged = YES;
+        for (Seen record : List.copyOf(seen)) {
+            unchanged = unchanged.thenCompose(
+                    same -> same ? store.value(record.path()).thenApply(record.value()::equals) : NO);
+        }
+        return unchanged.thenCompose(same -> same ? YES : mayAccess(request, key, recursive));
     }
 
     private CompletableFuture<Boolean> permits(

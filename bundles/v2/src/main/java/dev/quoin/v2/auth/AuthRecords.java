@@ -4,17 +4,22 @@ import dev.quoin.v2.http.JsonInput;
 import dev.quoin.v2.store.KeyStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/** Reads users and roles from this member's store. */
-record AuthRecords(KeyStore store) {
+/**
+ * Reads users and roles from this member's store.
+ *
+ * @param values as {@link KeyStore#value}
+ */
+record AuthRecords(Function<String, CompletableFuture<Optional<String>>> values) {
 
-    static final String DIRECTORY = "/2";
+    static final String DIRECTORY = KeyStore.ACCOUNTS;
     static final String ENABLED = DIRECTORY + "/enabled";
     static final String USERS = DIRECTORY + "/users";
     static final String ROLES = DIRECTORY + "/roles";
 
     CompletableFuture<Boolean> enabled() {
-        return store.value(ENABLED).thenApply(value -> value.equals(Optional.of("true")));
+        return values.apply(ENABLED).thenApply(value -> value.equals(Optional.of("true")));
     }
 
     CompletableFuture<Optional<User>> user(String name) {
@@ -33,6 +38,7 @@ record AuthRecords(KeyStore store) {
         if (name.isEmpty() || name.contains("/") || name.equals(".") || name.equals("..")) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return store.value(directory + "/" + name).thenApply(value -> value.map(text -> JsonInput.parse(text, fields)));
+        return values.apply(directory + "/" + name)
+                .thenApply(value -> value.map(text -> JsonInput.parse(text, fields)));
     }
 }

@@ -32,7 +32,7 @@ public final class AuthStore {
 
     public AuthStore(KeyStore store) {
         this.store = store;
-        this.records = new AuthRecords(store);
+        this.records = new AuthRecords(store::value);
     }
 
     boolean enabled() throws HttpError {
@@ -152,7 +152,9 @@ public final class AuthStore {
         catchUp();
         Role old = role(name);
         Role role = new Role(name, old.permissions().grant(change.grant()).revoke(change.revoke()), null, null);
-        if (role.equals(old)) {
+        // Scripts for etcd, whose guest begins with all permissions, revoke them first.
+        boolean revokesFromGuest = name.equals(Role.GUEST.name()) && !Permissions.isEmpty(change.revoke());
+        if (role.equals(old) && !revokesFromGuest) {
             throw error(400, "Role not updated. Use grant/revoke to update the role.");
         }
         if (!write(AuthRecords.ROLES + "/" + name, bytes(role.write(new JsonOutput())), true)) {

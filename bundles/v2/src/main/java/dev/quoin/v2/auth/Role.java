@@ -17,8 +17,8 @@ record Role(
     /** May do everything; built in. */
     static final Role ROOT = new Role("root", Permissions.ALL, null, null);
 
-    /** The role of requests without credentials, as enabling authentication creates it. */
-    static final Role GUEST = new Role("guest", Permissions.ALL, null, null);
+    /** The role of requests without credentials, as enabling authentication creates it. etcd gives it all permissions. */
+    static final Role GUEST = new Role("guest", new Permissions(List.of(), List.of()), null, null);
 
     static final JsonInput.Fields FIELDS = new JsonInput.Fields(
             List.of("role"),

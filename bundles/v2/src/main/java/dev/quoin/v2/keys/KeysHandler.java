@@ -15,8 +15,11 @@ import dev.quoin.v2.http.ResponseMemory;
 import dev.quoin.v2.store.KeyStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /v2/keys}. No request holds a thread. */
@@ -27,6 +30,11 @@ public final class KeysHandler implements AutoCloseable {
     private final KeyMeters meters;
     private final Waiters waiters = new Waiters();
     private final AtomicLong lastNanos = new AtomicLong();
+
+    /** A request that can be run again when it has waited for memory. */
+    private interface Operation {
+        CompletableFuture<Optional<KeyStore.Result>> begin();
+    }
 
     public KeysHandler(Meters meters) {
         this.meters = new KeyMeters(meters);
@@ -45,20 +53,20 @@ public final class KeysHandler implements AutoCloseable {
             KeyErrors.send(exchange, e);
             return;
         }
-        exchange.after(
-                access.mayAccess(
-                        exchange.request(), parsed.key(), parsed.request().getRecursive()),
-                (allowed, failure) -> {
-                    if (failure != null) {
-                        KeyErrors.send(exchange, failure);
-                    } else if (!allowed) {
-                        KeyErrors.unauthorized(exchange);
-                    } else if (parsed.waits()) {
-                        await(exchange, member, store, parsed.request());
-                    } else {
-                        execute(exchange, member, store, parsed, start);
-                    }
-                });
+        boolean recursive = parsed.request().getRecursive();
+        Supplier<CompletableFuture<Boolean>> permitted =
+                () -> access.mayStillAccess(exchange.request(), parsed.key(), recursive);
+        exchange.after(access.mayAccess(exchange.request(), parsed.key(), recursive), (allowed, failure) -> {
+            if (failure != null) {
+                KeyErrors.send(exchange, failure);
+            } else if (!allowed) {
+                KeyErrors.unauthorized(exchange);
+            } else if (parsed.waits()) {
+                await(exchange, member, store, parsed.request(), permitted);
+            } else {
+                execute(exchange, member, () -> begin(store, parsed.request(), permitted), parsed, start);
+            }
+        });
     }
 
     /**
@@ -72,18 +80,38 @@ public final class KeysHandler implements AutoCloseable {
         return lastNanos.updateAndGet(last -> last >= now && last - now < slack ? last + 1 : now);
     }
 
-    private void execute(Exchange exchange, V2Requests member, KeyStore store, KeyRequest parsed, long start) {
+    /**
+     * Runs a request. A read is checked again afterwards, because it may have waited, and then seen what was written after its client
+     * lost the permission. The result is empty if so.
+     */
+    private static CompletableFuture<Optional<KeyStore.Result>> begin(
+            KeyStore store, Request request, Supplier<CompletableFuture<Boolean>> permitted) {
+        CompletableFuture<Optional<KeyStore.Result>> outcome =
+                store.begin(request).thenApply(Optional::of);
+        if (!request.getMethod().equals("GET")) {
+            return outcome;
+        }
+        return outcome.handle((result, failure) -> permitted.get())
+                .thenCompose(check -> check)
+                .thenCompose(allowed -> allowed ? outcome : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    private void execute(Exchange exchange, V2Requests member, Operation operation, KeyRequest parsed, long start) {
         String sent = exchange.request().method();
         String method = sent.equals("GET") && parsed.request().getQuorum() ? "QGET" : sent;
         meters.received(method);
-        attempt(exchange, member, store, parsed, method, start);
+        attempt(exchange, member, operation, parsed, method, start);
     }
 
     private void attempt(
-            Exchange exchange, V2Requests member, KeyStore store, KeyRequest parsed, String method, long start) {
-        exchange.after(store.begin(parsed.request()), (result, failure) -> {
+            Exchange exchange, V2Requests member, Operation operation, KeyRequest parsed, String method, long start) {
+        exchange.after(operation.begin(), (outcome, failure) -> {
             ResponseMemory memory = exchange.responseMemory();
-            if (failure == null) {
+            if (failure == null && outcome.isEmpty()) {
+                KeyErrors.unauthorized(exchange);
+                return;
+            } else if (failure == null) {
+                KeyStore.Result result = outcome.get();
                 indexes(exchange, member, result.event().index());
                 if (respond(exchange, result, parsed.noValueOnSuccess())) {
                     meters.succeeded(method, System.nanoTime() - start);
@@ -94,7 +122,7 @@ public final class KeysHandler implements AutoCloseable {
                 return;
             }
             try {
-                Runnable again = () -> attempt(exchange, member, store, parsed, method, start);
+                Runnable again = () -> attempt(exchange, member, operation, parsed, method, start);
                 memory.await(() -> exchange.responder().later(again));
             } catch (HttpError e) {
                 fail(exchange, method, e);
@@ -102,14 +130,19 @@ public final class KeysHandler implements AutoCloseable {
         });
     }
 
-    private void await(Exchange exchange, V2Requests member, KeyStore store, Request request) {
+    private void await(
+            Exchange exchange,
+            V2Requests member,
+            KeyStore store,
+            Request request,
+            Supplier<CompletableFuture<Boolean>> permitted) {
         exchange.after(store.checkHistory(request), (checked, failure) -> {
             if (failure != null) {
                 fail(exchange, "GET", failure);
                 return;
             }
             try {
-                waiters.add(exchange, store, request, index -> indexes(exchange, member, index));
+                waiters.add(exchange, store, request, permitted, index -> indexes(exchange, member, index));
             } catch (V2Exception | MemberException | HttpError e) {
                 fail(exchange, "GET", e);
             }

@@ -12,10 +12,12 @@ import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
 import dev.quoin.v2.store.KeyStore;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The clients that wait for a change. Each holds a connection and some memory, and no thread. Any thread.
  *
- * <p>Each takes 7 KiB in all. Its wait ends with an empty body when the member stops or installs a snapshot, and
+ * <p>Each takes 7 KiB in all. Its wait ends with an empty body when the member stops or installs a snapshot, or
+ * when the client loses its permission, and
  * etcd's clients then repeat the request with the same {@code waitIndex}.
  */
 final class Waiters implements AutoCloseable {
@@ -47,15 +50,23 @@ final class Waiters implements AutoCloseable {
     /**
      * Lets a client wait.
      *
+     * @param permitted whether the client may still read the key
      * @param headers sets the response's headers, given the index at which the wait begins
      */
-    void add(Exchange exchange, KeyStore store, Request request, LongConsumer headers)
+    void add(
+            Exchange exchange,
+            KeyStore store,
+            Request request,
+            Supplier<CompletableFuture<Boolean>> permitted,
+            LongConsumer headers)
             throws V2Exception, MemberException, HttpError {
         exchange.reserve(Charge.Kind.LASTING, WAITER_BYTES + 4L * request.getSerializedSize());
         // Events are charged only while the client has not read them.
         exchange.responder().memory().classify(Charge.Work.SLOW_WATCH);
         Waiter waiter = new Waiter(exchange, request.getStream(), headers);
-        waiter.registered(store.watch(request, waiter));
+        PermittedWatcher watcher = new PermittedWatcher(waiter, permitted, exchange.responder()::later);
+        waiter.registered(store.watch(request, watcher, watcher::accountsChanged));
+        watcher.check();
         exchange.responder().onDisconnect(waiter::ended);
         if (closed) {
             waiter.ended();

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface KeyStore {
 
+    /** The directory of users and roles. */
+    String ACCOUNTS = "/2";
+
     /** Runs a GET, PUT, POST or DELETE. */
     CompletableFuture<V2Event> execute(Request request);
 
@@ -49,6 +52,10 @@ public interface KeyStore {
         return CompletableFuture.allOf();
     }
 
-    /** Waits for changes. The watch must not be cancelled from within a call of the watcher. */
-    V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException;
+    /**
+     * Waits for changes. The watch must not be cancelled from within a call of the watcher.
+     *
+     * @param accountsChanged runs after a change below {@link #ACCOUNTS}, before the watcher gets a later event; must not block
+     */
+    V2Watch watch(Request request, V2Watcher watcher, Runnable accountsChanged) throws V2Exception, MemberException;
 }

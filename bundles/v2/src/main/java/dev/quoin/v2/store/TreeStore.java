@@ -31,6 +31,12 @@ public final class TreeStore implements KeyStore {
     private static final String NO_SPACE_HELP =
             "; delete keys, or " + Advice.RAISE_HEAP + " on all members, then disarm the NOSPACE alarm if it is raised";
 
+    private static final Request ALL_ACCOUNTS = Request.newBuilder()
+            .setPath(ACCOUNTS)
+            .setRecursive(true)
+            .setStream(true)
+            .build();
+
     private final V2Requests member;
     private final long quotaBytes;
     private final AtomicLong proposedBytes;
@@ -111,7 +117,32 @@ public final class TreeStore implements KeyStore {
     }
 
     @Override
-    public V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException {
-        return member.watch(request, watcher);
+    public V2Watch watch(Request request, V2Watcher watcher, Runnable accountsChanged)
+            throws V2Exception, MemberException {
+        V2Watch accounts = member.watch(ALL_ACCOUNTS, new AnyChange(accountsChanged));
+        try {
+            V2Watch keys = member.watch(request, watcher);
+            return () -> {
+                keys.cancel();
+                accounts.cancel();
+            };
+        } catch (V2Exception | MemberException | RuntimeException e) {
+            accounts.cancel();
+            throw e;
+        }
+    }
+
+    private record AnyChange(Runnable task) implements V2Watcher {
+        @Override
+        public void started(long index) {}
+
+        @Override
+        public void changed(V2Event event) {
+            task.run();
+        }
+
+        /** The member ends all watches together, so the client's ends too. */
+        @Override
+        public void ended() {}
     }
 }

@@ -133,8 +133,8 @@ public final class V3Store implements KeyStore {
     }
 
     @Override
-    public V2Watch watch(Request request, V2Watcher watcher) throws MemberException {
-        return new V3Watch(layout, request, watcher).open(member);
+    public V2Watch watch(Request request, V2Watcher watcher, Runnable accountsChanged) throws MemberException {
+        return new V3Watch(layout, request, watcher, accountsChanged).open(member);
     }
 
     private CompletableFuture<V2Event> get(Request request, Reading reading) {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.WatchEvents;
-import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.rights.CallerListener;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
@@ -18,23 +18,29 @@ import dev.quoin.api.v2store.V2Watcher;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.mvccpb.Event;
+import dev.quoin.v2.store.KeyStore;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A v2 watch as a v3 watch of the whole prefix. Each revision is one v2 event; its action is in the action key. */
-final class V3Watch implements WatchListener {
+final class V3Watch implements CallerListener {
 
     private final KeyLayout layout;
     private final Request request;
     private final V2Watcher watcher;
+    private final Runnable accountsChanged;
     private final String path;
     private final AtomicBoolean over = new AtomicBoolean();
 
-    V3Watch(KeyLayout layout, Request request, V2Watcher watcher) {
+    /** Whether the watch starts at a future revision, and so does not see the changes of users and roles before that. */
+    private final AtomicBoolean skipsRevisions = new AtomicBoolean();
+
+    V3Watch(KeyLayout layout, Request request, V2Watcher watcher, Runnable accountsChanged) {
         this.layout = layout;
         this.request = request;
         this.watcher = watcher;
+        this.accountsChanged = accountsChanged;
         this.path = request.getPath();
     }
 
@@ -56,6 +62,7 @@ final class V3Watch implements WatchListener {
         long revision = member.header().getRevision();
         long since = request.getSince();
         long start = since == 0 ? revision + 1 : since < 0 || since == Long.MAX_VALUE ? Long.MAX_VALUE : since + 1;
+        skipsRevisions.set(start > revision + 1);
         watcher.started(KeyLayout.index(revision));
         try {
             stream.create(new WatchSpec(0, key, end, start, false, false, true));
@@ -89,6 +96,22 @@ final class V3Watch implements WatchListener {
         end();
     }
 
+    @Override
+    public Caller caller() {
+        return Caller.ANONYMOUS;
+    }
+
+    @Override
+    public void withdrawn(long watchId, MemberException reason) {
+        end();
+    }
+
+    /** v3 authentication has been enabled. */
+    @Override
+    public void loginEnded(MemberException reason) {
+        end();
+    }
+
     private void end() {
         over.set(true);
         watcher.ended();
@@ -96,6 +119,10 @@ final class V3Watch implements WatchListener {
 
     private void deliver(List<Event> revision) {
         V2Event event = event(revision);
+        if (skipsRevisions.getAndSet(false)
+                || (event != null && event.node().key().startsWith(KeyStore.ACCOUNTS + "/"))) {
+            accountsChanged.run();
+        }
         if (event != null && covers(event) && !over.get()) {
             watcher.changed(event);
             if (!request.getStream()) {

@@ -64,7 +64,12 @@ class MemoryLimitTest {
 
     private void await() throws Exception {
         Request request = Request.newBuilder().setPath("/1/k").build();
-        waiters.add(exchange("/v2/keys/k"), new Silent(), request, index -> {});
+        waiters.add(
+                exchange("/v2/keys/k"),
+                new Silent(),
+                request,
+                () -> CompletableFuture.completedFuture(true),
+                index -> {});
     }
 
     private Exchange exchange(String target) {
@@ -85,7 +90,7 @@ class MemoryLimitTest {
         }
 
         @Override
-        public V2Watch watch(Request request, V2Watcher watcher) {
+        public V2Watch watch(Request request, V2Watcher watcher, Runnable accountsChanged) {
             watcher.started(0);
             return cancelled::incrementAndGet;
         }

@@ -165,6 +165,7 @@ class V2OperationTest {
         client.ok("PUT", "/v2/auth/users/root", "{\"user\":\"root\",\"password\":\"pw\"}");
         client.ok("PUT", "/v2/auth/roles/own", "{\"role\":\"own\",\"permissions\":{\"kv\":{\"write\":[\"/own\"]}}}");
         client.ok("PUT", "/v2/auth/users/ann", "{\"user\":\"ann\",\"password\":\"unused\",\"roles\":[\"own\"]}");
+        client.ok("PUT", "/v2/auth/roles/guest", "{\"role\":\"guest\",\"permissions\":{\"kv\":{\"write\":[\"/*\"]}}}");
         client.ok("PUT", "/v2/auth/enable", "");
         try {
             assertThat(withCertificate("ann", "set /own x")).isEqualTo("0 x\n");
