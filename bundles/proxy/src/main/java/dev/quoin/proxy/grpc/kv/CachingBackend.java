@@ -8,6 +8,7 @@ import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
@@ -19,6 +20,7 @@ import dev.quoin.rpc.v3electionpb.ProclaimRequest;
 import dev.quoin.rpc.v3electionpb.ResignRequest;
 import dev.quoin.rpc.v3lockpb.LockRequest;
 import dev.quoin.rpc.v3lockpb.UnlockRequest;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,9 +109,23 @@ public final class CachingBackend implements Backend {
     private CompletableFuture<RangeResponse> serializable(Caller caller, RangeRequest request) {
         RangeCache.Key key = new RangeCache.Key(caller.identity(), request);
         RangeResponse cached = cache.get(key, revisionMin.getAsLong());
-        if (cached != null) {
-            return CompletableFuture.completedFuture(cached);
+        if (cached == null) {
+            return read(caller, key, request);
         }
+        Caller detached = new Caller(caller.identity(), false, caller.apiVersion(), Context.ROOT);
+        return cache.confirm(key, () -> next.call(detached, KVGrpc.getTxnMethod(), permissionCheck(request)))
+                .thenCompose(permitted ->
+                        permitted ? CompletableFuture.completedFuture(cached) : read(caller, key, request));
+    }
+
+    /** A transaction that reads nothing. A member checks the permissions of both branches, and runs only the first. */
+    private static TxnRequest permissionCheck(RangeRequest request) {
+        return TxnRequest.newBuilder()
+                .addFailure(RequestOp.newBuilder().setRequestRange(request))
+                .build();
+    }
+
+    private CompletableFuture<RangeResponse> read(Caller caller, RangeCache.Key key, RangeRequest request) {
         RangeCache.Entry entry = cache.reserve(key);
         return next.call(caller, KVGrpc.getRangeMethod(), request)
                 .whenComplete((response, failure) -> cache.fill(entry, response));

@@ -3,9 +3,11 @@ package dev.quoin.proxy.grpc.kv;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.proxy.grpc.call.Futures;
 import dev.quoin.proxy.grpc.call.Identity;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,9 +15,11 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +30,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cache may take an eighth of the memory budget. A write of a lock or an election invalidates it too.
  *
- * <p>An entry lasts for 10 s, so the cache may answer for that long after a login has expired.
+ * <p>An entry lasts for 10 s. While it is in use, the cluster is asked again and again whether its caller may read it.
  */
 public final class RangeCache {
     static final int ENTRIES_MAX = 2048;
 
     /** The objects of an entry, or of a key-value in it. */
     private static final int OBJECT_BYTES = 200;
-    /** Bounds how long a change that did not pass this proxy, also one of permissions, can go unnoticed. */
+    /** Bounds how long a change that did not pass this proxy can go unnoticed. */
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /** Bounds how long a withdrawn right can go unnoticed, and so how often the cluster is asked about one entry. */
+    static final long PERMISSION_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** How long readers wait for that answer. */
+    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
 
     record Key(Identity identity, RangeRequest request) {}
 
@@ -44,9 +56,15 @@ public final class RangeCache {
         private @Nullable RangeResponse response;
         private long bytes;
 
+        /** The cluster's answer to the last question whether the caller may read the range, and when that was asked. */
+        private CompletableFuture<Boolean> permitted = YES;
+
+        private long asked;
+
         private Entry(Key key, long reserved) {
             this.key = key;
             this.reserved = reserved;
+            this.asked = reserved;
         }
     }
 
@@ -84,6 +102,50 @@ public final class RangeCache {
         }
         misses.increment();
         return null;
+    }
+
+    /**
+     * Whether an entry may still be served to its caller. If the last answer is too old, the cluster is asked once for all who wait,
+     * and an entry that it refuses is dropped. A cluster that cannot answer has withdrawn nothing that this proxy could know of.
+     *
+     * @param ask fails unless the caller may read the range; no client must be able to cancel it
+     */
+    CompletableFuture<Boolean> confirm(Key key, Supplier<CompletableFuture<?>> ask) {
+        Entry entry;
+        boolean asks;
+        CompletableFuture<Boolean> answer;
+        long nanosLeft;
+        synchronized (this) {
+            entry = entries.get(key);
+            if (entry == null) {
+                return CompletableFuture.completedFuture(false);
+            }
+            long now = clock.getAsLong();
+            asks = entry.permitted.isDone() && now - entry.asked >= PERMISSION_NANOS_MAX;
+            if (asks) {
+                entry.asked = now;
+                entry.permitted = new CompletableFuture<>();
+            }
+            answer = entry.permitted;
+            nanosLeft = entry.asked + ANSWER_NANOS_MAX - now;
+        }
+        if (asks) {
+            Futures.onDone(ask.get(), (response, failure) -> {
+                boolean refused =
+                        failure != null && Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE;
+                answer.complete(keepIf(entry, !refused));
+            });
+        }
+        return answer.isDone() ? answer : answer.copy().completeOnTimeout(true, nanosLeft, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns whether the entry is still there. */
+    private synchronized boolean keepIf(Entry entry, boolean permitted) {
+        boolean present = entry.equals(entries.get(entry.key));
+        if (present && !permitted) {
+            remove(entry);
+        }
+        return present && permitted;
     }
 
     synchronized Entry reserve(Key key) {

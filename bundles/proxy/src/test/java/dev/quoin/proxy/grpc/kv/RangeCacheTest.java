@@ -12,10 +12,13 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +59,26 @@ final class RangeCacheTest {
         assertThat(cache.get(key("a", ""), 5)).isNotNull();
         assertThat(cache.get(key("b", ""), 6)).isNull();
         now.set(RangeCache.AGE_NANOS_MAX);
+        assertThat(cache.get(key("a", ""), 0)).isNull();
+    }
+
+    @Test
+    void anEntryEndsWithItsPermissionAboutWhichOneReaderAsksForAll() {
+        cache.fill(cache.reserve(key("a", "")), response(1, 0));
+        List<CompletableFuture<?>> asked = new ArrayList<>();
+        Supplier<CompletableFuture<?>> ask = () -> {
+            asked.add(new CompletableFuture<>());
+            return asked.get(asked.size() - 1);
+        };
+        assertThat(cache.confirm(key("a", ""), ask)).isCompletedWithValue(true);
+
+        now.addAndGet(RangeCache.PERMISSION_NANOS_MAX);
+        List<CompletableFuture<Boolean>> readers =
+                List.of(cache.confirm(key("a", ""), ask), cache.confirm(key("a", ""), ask));
+        assertThat(asked).hasSize(1);
+        asked.get(0).completeExceptionally(Status.PERMISSION_DENIED.asRuntimeException());
+
+        assertThat(readers).allSatisfy(reader -> assertThat(reader).isCompletedWithValue(false));
         assertThat(cache.get(key("a", ""), 0)).isNull();
     }
 
