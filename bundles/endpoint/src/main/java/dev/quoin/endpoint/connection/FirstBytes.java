@@ -136,6 +136,9 @@ public final class FirstBytes extends ByteToMessageDecoder {
         }
         admitted = true;
         session = established;
+        if (admission != null) {
+            admission.tls().connections().add(ctx.channel(), established);
+        }
         decodeAgain(ctx);
     }
 

@@ -42,6 +42,11 @@ public final class ClientCertificates {
         return null;
     }
 
+    /** The serial numbers on the current revocation list. */
+    Set<BigInteger> revoked() {
+        return revoked.current();
+    }
+
     /**
      * Whether {@link #origin} must be called: the certificate names hosts, and none of its addresses is the client's.
      */

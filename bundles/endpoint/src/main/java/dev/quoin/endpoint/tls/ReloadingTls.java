@@ -20,11 +20,13 @@ public final class ReloadingTls {
     private final TlsContexts contexts;
     private final ClientCertificates clients;
     private final boolean verifies;
+    private final CertifiedConnections connections;
 
     private ReloadingTls(TlsContexts contexts, ClientCertificates clients, boolean verifies) {
         this.contexts = contexts;
         this.clients = clients;
         this.verifies = verifies;
+        this.connections = new CertifiedConnections(contexts::trust, clients);
     }
 
     /**
@@ -87,6 +89,11 @@ public final class ReloadingTls {
             throw new SSLException(refusal);
         }
         return ClientCertificates.commonName(session);
+    }
+
+    /** The admitted connections, which end when their certificates are withdrawn. */
+    public CertifiedConnections connections() {
+        return connections;
     }
 
     /** The checks that follow a handshake. */
