@@ -239,7 +239,7 @@ public final class Dispatcher
 
     @Override
     public void hashKv(Caller caller, HashKVRequest request, Reply<HashKVResponse> reply) {
-        Call call = new Call(caller, "HashKV", request, Kind.LOCAL_READ, Requirement.ROOT);
+        Call call = new Call(caller, "HashKV", request, Kind.LOCAL_READ, Requirement.BACKUP);
         maintain(
                 source.serving(),
                 call,
@@ -249,8 +249,8 @@ public final class Dispatcher
 
     @Override
     public void snapshot(Caller caller, Reply<PinnedImage> reply) {
-        Call call =
-                new Call(caller, "Snapshot", SnapshotRequest.getDefaultInstance(), Kind.LOCAL_ACTION, Requirement.ROOT);
+        Call call = new Call(
+                caller, "Snapshot", SnapshotRequest.getDefaultInstance(), Kind.LOCAL_ACTION, Requirement.BACKUP);
         maintain(
                 diagnosed(caller),
                 call,
@@ -273,7 +273,7 @@ public final class Dispatcher
 
     @Override
     public void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
-        Call call = new Call(caller, "ReadLog", request, Kind.READ, Requirement.ROOT);
+        Call call = new Call(caller, "ReadLog", request, Kind.READ, Requirement.BACKUP);
         dispatch(call, reply, (member, checked) -> member.maintenance().readLog(request, checked));
     }
 

@@ -14,7 +14,11 @@ import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.authpb.Permission;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -45,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArchiveTest {
 
     private static final String ROOT = "--user=root:" + RandomWrites.PASSWORD;
+    private static final String ARCHIVER = "--user=archiver:" + RandomWrites.PASSWORD;
 
     @TempDir
     Path directory;
@@ -101,7 +106,8 @@ class ArchiveTest {
 
     private void write(Cluster cluster, Client client, Archive archive, Random random) throws Exception {
         RandomWrites writes = new RandomWrites(client, random);
-        Program archiver = archive.start(cluster.endpoints(), ROOT);
+        addArchiversUser(client);
+        Program archiver = archive.start(cluster.endpoints(), ARCHIVER);
         try {
             archiver.awaitLine("stored a base snapshot");
             writes.enableAuth();
@@ -119,14 +125,14 @@ class ArchiveTest {
                     // It is not killed after round 4.
                     (round == 4 ? killed.embedded() : killed).start();
                 } else if (!archiver.isAlive()) {
-                    archiver =
-                            archive.start(cluster.endpoints(), ROOT, "--base-interval=" + (round == 2 ? "5s" : "1h"));
+                    archiver = archive.start(
+                            cluster.endpoints(), ARCHIVER, "--base-interval=" + (round == 2 ? "5s" : "1h"));
                 }
             }
             revision = client.put("/mark", "").join().getHeader().getRevision();
             save(client.forEndpoint(reader(cluster)));
             archive.awaitHash(archiver, revision);
-            assertOnlyRootReads(cluster, client);
+            assertOthersDoNotRead(cluster, client);
         } finally {
             archiver.close();
         }
@@ -199,7 +205,26 @@ class ArchiveTest {
         return revision;
     }
 
-    private static void assertOnlyRootReads(Cluster cluster, Client root) {
+    private static void addArchiversUser(Client client) {
+        String role = "quoin-archiver";
+        Permission.Builder all = Permission.newBuilder().setKey(Keys.of("\0")).setRangeEnd(Keys.of("\0"));
+        AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(client.channel());
+        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(role).build());
+        auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(role)
+                .setPerm(all)
+                .build());
+        auth.userAdd(AuthUserAddRequest.newBuilder()
+                .setName("archiver")
+                .setPassword(RandomWrites.PASSWORD)
+                .build());
+        auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                .setUser("archiver")
+                .setRole(role)
+                .build());
+    }
+
+    private static void assertOthersDoNotRead(Cluster cluster, Client root) {
         root.call(
                         AuthGrpc.getUserAddMethod(),
                         AuthUserAddRequest.newBuilder()
