@@ -25,7 +25,7 @@ final class Usage {
                 Start a TCP gateway or a gRPC proxy; --help lists their flags.
 
               etcd --config-file FILE
-                Start a member with the settings in a YAML file; other flags and the environment are then ignored.
+                Start a member with the settings in a YAML file; etcd's other flags and variables are then ignored.
             """;
 
     private static final String INTRODUCTION = """

@@ -57,7 +57,7 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
         String origin = request.get(HttpHeaderNames.ORIGIN);
         boolean all = pages.origins().contains("*");
         boolean browser = WebPages.isFromBrowser(request::get);
-        if (browser && !all) {
+        if (browser && !all && origin == null) {
             // Without TLS, a foreign page's image or script looks like a user's own request. The browser withholds it.
             response.add("Cross-Origin-Resource-Policy", "same-origin");
         }
