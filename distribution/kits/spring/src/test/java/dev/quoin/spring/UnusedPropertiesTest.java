@@ -68,12 +68,16 @@ final class UnusedPropertiesTest {
     }
 
     @Test
-    void aMistypedTlsPropertyEndsTheStart() {
-        for (String name : List.of("quoin.ssl.bundel", "quoin.member.tls.bundle", "quoin.member.client-cert-auth")) {
-            runner.withPropertyValues(name + "=a")
-                    .run(context -> assertThat(context).getFailure().hasMessageContaining("no property " + name));
+    void aMistypedTlsVariableEndsTheStart() {
+        for (String name : List.of("QUOIN_SSL_BUNDEL", "QUOIN_MEMBER_TLS_BUNDLE", "QUOIN_MEMBER_CLIENT_CERT_AUTH")) {
+            runner.withInitializer(variables(Map.of(name, "a")))
+                    .run(context -> assertThat(context).getFailure().hasMessageContaining("has no property quoin."));
         }
-        start(runner.withPropertyValues("quoin.tls.native=false", "quoin.member.flags.tls-min-version=TLS1.3"));
+        Map<String, Object> sound = Map.of(
+                "QUOIN_SSL_SERVICE_HOST", "a",
+                "QUOIN_MEMBER_ENABLED", "false",
+                "QUOIN_MEMBER_FLAGS_AUTO_TLS", "true");
+        start(runner.withInitializer(variables(sound)));
     }
 
     @Test
