@@ -119,6 +119,15 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
                 : result;
     }
 
+    /** Adds to the result of a stop that requests wait for the bundle's filter. */
+    private String orAwaited(String bundle, String result) {
+        boolean awaited = filters().stream()
+                .anyMatch(filter -> !filter.required() && filter.bundle().equals(bundle));
+        return awaited
+                ? result + "; requests wait for its filter until you start or uninstall the bundle"
+                : orRequired(bundle, result);
+    }
+
     private String reason() {
         String absence = delegates.missing.fullReason();
         String step = delegates.tracker.waitingFor();
@@ -170,7 +179,7 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
         return delegates.thread.begin(
                 named("stop", target),
                 policy,
-                operation -> orRequired(InstalledBundles.name(target), delegates.startStop.stop(target)));
+                operation -> orAwaited(InstalledBundles.name(target), delegates.startStop.stop(target)));
     }
 
     @Override

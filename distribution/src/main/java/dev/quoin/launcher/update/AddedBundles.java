@@ -98,10 +98,27 @@ public final class AddedBundles {
                     warnOfEarlierRelease(context, bundle, jar);
                 }
             } catch (Refusal | BundleException e) {
+                if (!isInstalled(context, jar)) {
+                    // It may be a filter or a provider, without which the member must not serve.
+                    throw new Refusal(
+                            Refusal.Form.FATAL,
+                            e.getMessage() + "; replace " + jar + ", or delete it to run without that bundle");
+                }
                 warnings.accept("ignoring " + jar + ": " + e.getMessage());
             }
         }
         return installed;
+    }
+
+    /** Whether the framework has a bundle with the jar's symbolic name. */
+    private static boolean isInstalled(BundleContext context, Path jar) {
+        try {
+            String name = String.valueOf(manifest(jar).getValue("Bundle-SymbolicName"))
+                    .replaceFirst("\\s*;.*", "");
+            return Arrays.stream(context.getBundles()).anyMatch(bundle -> name.equals(bundle.getSymbolicName()));
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /** One of Quoin's own bundles that was installed by command is not replaced by an upgrade. */

@@ -10,8 +10,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * request. Filters can be registered and unregistered while the member serves. They never run when a log entry is
  * applied, so members with different filters hold the same data.
  *
- * <p>While a filter is absent and expected, the requests that it would see wait for it: during an update, and while its
- * component waits for a service or has failed. So a filter that reads keys in order to start must do that as
+ * <p>While a filter's bundle is installed and the filter is absent, the requests that it would see wait for it: while the bundle
+ * is updated, stopped or unresolved, and while its component waits for a configuration or a service, or has failed. Nothing
+ * waits for a component that is disabled or declared {@link #IDLE}. So a filter that reads keys in order to start must do that as
  * {@code Caller.LOCAL}.
  *
  * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's

@@ -44,7 +44,8 @@ public final class Documents {
         String advice() {
             Content lacked = deployment.goal(known.outcome());
             if (!refusal.isEmpty()) {
-                return "it was restored with a deployment that requires the filters "
+                return "it was restored with a deployment that has the bundles "
+                        + lacked.bundleNames().stream().limit(NAMES_SHOWN_MAX).toList() + " and requires the filters "
                         + lacked.requiredFilters().stream()
                                 .limit(NAMES_SHOWN_MAX)
                                 .toList()
@@ -288,7 +289,7 @@ public final class Documents {
         try {
             trust.verify(signed);
         } catch (DeployException e) {
-            if (inherits && !found.goal(recorded).requiredFilters().isEmpty() && !servesWithoutDeployments(others)) {
+            if (inherits && found.goal(recorded).hasPlugins() && !servesWithoutDeployments(others)) {
                 inherited = new Inherited(new Known(signed, recorded, ""), found, e.reason());
             }
             throw e;

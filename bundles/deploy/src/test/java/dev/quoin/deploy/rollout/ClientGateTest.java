@@ -266,11 +266,12 @@ final class ClientGateTest {
     }
 
     @Test
-    void anUnverifiedDeploymentWithoutRequiredFiltersHoldsNoRestoredMember() {
+    void anUnverifiedDeploymentHoldsARestoredMemberForItsBundlesAlone() {
         cluster.publish(Content.EMPTY.withBundles(FIRST.bundles()), FIRST);
         cluster.settle();
         restoreWithAnotherKey("c");
-        assertThat(cluster.members).allMatch(each -> each.gate.isEmpty() && each.runs(Content.EMPTY));
+        assertThat(cluster.members)
+                .allMatch(each -> each.gate.contains("has the bundles [filter]") && each.runs(Content.EMPTY));
     }
 
     @Test

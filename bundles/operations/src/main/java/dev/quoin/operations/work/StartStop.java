@@ -145,7 +145,7 @@ public final class StartStop {
     public String stop(Bundle bundle) throws OperationException {
         String name = InstalledBundles.name(bundle);
         if (bundle.getState() != Bundle.ACTIVE) {
-            // After a failed update, requests wait for the bundle's filters until this is recorded.
+            // After a failed update, logins wait for the bundle's authenticators until this is recorded.
             missing.stopped(name, true);
             return "already stopped";
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A required filter gets its configuration from a file or from the cluster, while all other requests wait for it. */
+/** An installed filter gets its configuration from a file or from the cluster, while all other requests wait for it. */
 @Tag("long")
 final class FilterConfigurationTest {
     private static final String KEY = "/quoin/config/guard";
@@ -20,7 +20,7 @@ final class FilterConfigurationTest {
     void aFileOrAKeyStartsTheFilterWithoutARestart(@TempDir Path directory) throws Exception {
         Path etc = Files.createDirectory(directory.resolve("etc"));
         Files.writeString(etc.resolve("dev.quoin.config.cfg"), "");
-        try (Server member = Members.alone(directory.resolve("data"), "--required-filters=" + GuardBundle.NAME)
+        try (Server member = Members.alone(directory.resolve("data"))
                 .variable("QUOIN_FEATURES", "quoin,cluster-config")
                 .variable("QUOIN_CONFIG_DIR", etc.toString())
                 .launch()) {
@@ -39,13 +39,13 @@ final class FilterConfigurationTest {
                         () -> member.etcdctl("put", KEY, "{}").status() == 0);
                 awaitFilter(member);
                 member.print("del", KEY);
-                member.awaitAnswer("/readyz", "may lack its configuration");
+                member.awaitAnswer("/readyz", "waits for the configuration");
             }
 
             Path file = Files.writeString(etc.resolve("guard.cfg"), "rule = on");
             awaitFilter(member);
             Files.delete(file);
-            member.awaitAnswer("/readyz", "may lack its configuration");
+            member.awaitAnswer("/readyz", "waits for the configuration");
         }
     }
 

@@ -86,7 +86,7 @@ final class FilterUpdateTest {
     }
 
     @Test
-    void aFilterWithoutItsDependencyHoldsWhatItWouldSeeUntilItsBundleIsStopped() throws Exception {
+    void aFilterWithoutItsDependencyHoldsWhatItWouldSeeEvenIfItsBundleIsStopped() throws Exception {
         member.quoin("bundle", "stop", "metrics");
         CompletableFuture<String> held = put("forbidden/later");
         try {
@@ -97,13 +97,15 @@ final class FilterUpdateTest {
                     .doesNotContain("kvs");
             assertThat(held).isNotDone();
 
-            member.quoin("bundle", "stop", GuardBundle.NAME);
-
-            assertThat(held.join()).startsWith("200 ");
-            member.awaitReady();
+            assertThat(member.quoin("bundle", "stop", GuardBundle.NAME)).contains("requests wait for its filter");
+            member.awaitAnswer("/readyz", "its bundle is stopped or unresolved");
+            assertThat(held).isNotDone();
         } finally {
             member.quoin("bundle", "start", "metrics");
         }
+        member.quoin("bundle", "start", GuardBundle.NAME);
+        assertThat(held.join()).contains(GuardBundle.REFUSAL);
+        member.awaitReady();
     }
 
     @Test

@@ -50,6 +50,26 @@ public final class GuardBundle {
         return pack(directory, Map.of("OSGI-INF/guard.xml", component));
     }
 
+    /** Besides a filter that is disabled, it has one that is idle until it gets its configuration. */
+    static Path optional(Path directory) throws IOException {
+        String component = FILTER.formatted("GuardFilter");
+        String idle = component
+                .replace("name=\"guard\"", "name=\"idle\" configuration-policy=\"require\"")
+                .replace("<service>", "<property name=\"quoin.filter.idle\" value=\"true\"/><service>");
+        String disabled = component.replace("name=\"guard\"", "name=\"disabled\" enabled=\"false\"");
+        return pack(directory, Map.of("OSGI-INF/idle.xml", idle, "OSGI-INF/disabled.xml", disabled));
+    }
+
+    /** It needs a package that no bundle has, as after an upgrade of Quoin. */
+    static Path unresolvable(Path directory) throws IOException {
+        return ThirdParty.pack(
+                directory,
+                NAME,
+                "1.0.0",
+                Map.of("Import-Package", IMPORTS + ",com.example.gone", "Service-Component", "OSGI-INF/guard.xml"),
+                Map.of("OSGI-INF/guard.xml", FILTER.formatted("GuardFilter")));
+    }
+
     /** Its filter's class does not exist. */
     static Path broken(Path directory) throws IOException {
         return pack(directory, Map.of("OSGI-INF/guard.xml", FILTER.formatted("Missing")));

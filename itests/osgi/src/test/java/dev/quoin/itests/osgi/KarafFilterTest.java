@@ -3,6 +3,7 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Tools;
 import io.grpc.Status;
@@ -22,7 +23,8 @@ final class KarafFilterTest {
     private static final String LIMITS = " dev.quoin.limits";
 
     @Test
-    void requestsWaitThroughAnUpdateARefreshAndARestartButNotAfterAStop(@TempDir Path directory) throws Exception {
+    void requestsWaitThroughAnUpdateARefreshAndARestartAndAStopButNotAfterAnUninstall(@TempDir Path directory)
+            throws Exception {
         int port = Ports.free();
         try (KarafContainer karaf = KarafContainer.unpacked(directory);
                 Client client = new Client(port)) {
@@ -49,12 +51,19 @@ final class KarafFilterTest {
                 running.get();
             }
 
-            karaf.shell("bundle:stop" + LIMITS);
-            client.put("full/after-karafs-stop", "v");
-            karaf.shell("bundle:start" + LIMITS);
-            awaitLimit(client);
-            karaf.shell("quoin:bundle stop limits");
-            client.put("full/after-quoins-stop", "v");
+            for (String stop : new String[] {"bundle:stop" + LIMITS, "quoin:bundle stop limits"}) {
+                karaf.shell(stop);
+                await().atMost(Client.PATIENCE)
+                        .until(() -> Http.send("GET", "http://127.0.0.1:" + port + "/readyz", "")
+                                .body()
+                                .contains("its bundle is stopped or unresolved"));
+                FutureTask<Status> held = new FutureTask<>(() -> client.tryPut("full/more", "v"));
+                new Thread(held).start();
+                karaf.shell("bundle:start" + LIMITS);
+                assertThat(held.get().getCode()).as(stop).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            }
+            karaf.shell("bundle:uninstall" + LIMITS);
+            client.put("full/after-the-uninstall", "v");
         }
     }
 

@@ -34,6 +34,7 @@ public final class FilterChain implements AutoCloseable {
     private final HeldRequests held;
     private final ExemptKeys exemptKeys = new ExemptKeys();
     private volatile boolean deploymentActive;
+    private volatile Runnable stopFollowing = () -> {};
 
     /** For a member outside a framework. */
     public FilterChain(MemberExecutors executors) {
@@ -69,7 +70,9 @@ public final class FilterChain implements AutoCloseable {
 
     /** For a member in a framework. */
     public static FilterChain inFramework(FrameworkBundles bundles, MemberExecutors executors, Meters meters) {
-        return new FilterChain(executors, bundles, meters);
+        FilterChain chain = new FilterChain(executors, bundles, meters);
+        chain.stopFollowing = bundles.followArrivals(bundle -> chain.table.expectDeclared(bundle::equals));
+        return chain;
     }
 
     /** Adds a filter with the properties of its service, or takes the changed properties of a known one. */
@@ -184,6 +187,7 @@ public final class FilterChain implements AutoCloseable {
     /** Fails the requests that are held, and those that would be. */
     @Override
     public void close() {
+        stopFollowing.run();
         table.close();
         held.close();
     }

@@ -18,7 +18,7 @@ final class FilterProblems {
                 + (condition == Condition.HUNG
                         ? " hangs, so its requests are refused"
                         : " has calls that do not return")
-                + " (quoin bundle update " + id.shortBundle() + " restarts it, and quoin bundle stop "
+                + " (quoin bundle update " + id.shortBundle() + " restarts it, and quoin bundle uninstall "
                 + id.shortBundle() + " removes it)";
     }
 
@@ -30,7 +30,9 @@ final class FilterProblems {
         String cause =
                 switch (status) {
                     case WAITING -> "its component waits for a service or has failed";
+                    case UNCONFIGURED -> "its component waits for the configuration that quoin bundles names";
                     case RUNNING -> "its bundle has not registered it, and may lack its configuration";
+                    case INACTIVE -> "its bundle is stopped or unresolved";
                     case CHANGING, STOPPED, REMOVED ->
                         id.name().isEmpty()
                                 ? "its bundle is not running, or waits for a configuration or a service"
@@ -39,7 +41,7 @@ final class FilterProblems {
         return subject(id) + " is missing, and its requests wait: " + cause + " ("
                 + (required
                         ? "the deployment or --required-filters names it"
-                        : "quoin bundle stop " + id.shortBundle() + " removes it")
+                        : "repair or start the bundle, or remove it with quoin bundle uninstall " + id.shortBundle())
                 + ")";
     }
 

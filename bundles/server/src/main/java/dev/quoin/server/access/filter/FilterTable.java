@@ -22,18 +22,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The filters that requests must pass: those that are registered, expected or required. Any thread.
  *
- * <p>Requests wait for a filter while its bundle, or one that it depends on, is updated, refreshed or rolled back. They
- * also wait while its component waits for a service or has failed, after a failed update has left its bundle stopped,
- * and until an OSGi container has started the bundle.
+ * <p>Requests wait for a filter from the moment its bundle is installed until it is uninstalled: while the bundle is updated, is
+ * stopped or does not resolve, and while its component waits for a configuration or a service, or has failed.
  *
- * <p>Requests pass at once after {@code quoin bundle stop} or an uninstall, and after a running bundle has unregistered
- * its filter. They pass after one second if a container's {@code stop} has removed the filter, or if its component is
- * disabled or has lost its configuration. That delay keeps Karaf's {@code bundle:restart} from letting any request
- * through.
+ * <p>A running bundle may turn its own filter off. Requests pass at once if the filter is idle or the bundle unregisters it, and
+ * after one second if its component is disabled.
  *
  * <p>Requests always wait for a filter that {@code --required-filters} names. The flag also covers what the member
- * cannot see: a bundle that is not installed yet or does not resolve, and a filter that is no component and whose
- * dependency a container updates. Until such a filter has run once, all v3 requests wait.
+ * cannot see: a bundle that is not installed, and a running bundle that has yet to register a filter that is no
+ * component. Until such a filter has run once, all v3 requests wait.
  *
  * <p>A filter for which requests wait has the state {@code missing} if it is required, or if no update by {@code quoin}
  * is in progress.
@@ -108,6 +105,11 @@ final class FilterTable extends PluginTracker<FilterRunner> {
                 .addKeyValue("bundle", id.bundle())
                 .addKeyValue("filter", id.name())
                 .log("a request filter was removed; requests pass without it");
+    }
+
+    @Override
+    protected void stuck(PluginId id, Status status) {
+        LOG.warn(FilterProblems.missing(id, isRequired(id), status));
     }
 
     private boolean isChanging(PluginId id) {

@@ -8,12 +8,16 @@ public interface PluginBundles {
 
     /** The state of a bundle whose plugin is not registered. */
     enum Status {
-        /** It is uninstalled, or was stopped by Quoin's command. */
+        /** It is uninstalled, or is an authenticator's and was stopped by Quoin's command. */
         REMOVED,
-        /** It is not active, and the framework is not going to start it. */
+        /** It is an authenticator's, is not active, and the framework is not going to start it. */
         STOPPED,
+        /** It is a filter's, and is stopped or cannot be resolved. */
+        INACTIVE,
         /** It is starting or stopping, the framework is going to start it, or the framework is stopping. */
         CHANGING,
+        /** It is active, and has a filter's component that lacks its configuration. */
+        UNCONFIGURED,
         /** It is active, and has a plugin's component that waits for a service, is being activated, or has failed. */
         WAITING,
         /** It is active, and has no such component. */
@@ -26,6 +30,9 @@ public interface PluginBundles {
 
     /** Whether Quoin is updating or starting bundles, so that any service may be gone for a moment. */
     boolean updating();
+
+    /** Notes that a bundle's plugin has left. If it was idle, the bundle declares none for as long as it is stopped. */
+    void left(String bundle, boolean idle);
 
     /** May block. {@code bound} has the ids of the components that the member has bound. */
     Status status(String bundle, Set<Long> bound);
@@ -49,6 +56,9 @@ public interface PluginBundles {
         public boolean updating() {
             return false;
         }
+
+        @Override
+        public void left(String bundle, boolean idle) {}
 
         @Override
         public Status status(String bundle, Set<Long> bound) {

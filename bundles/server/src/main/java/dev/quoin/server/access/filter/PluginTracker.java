@@ -45,6 +45,7 @@ public abstract class PluginTracker<R> implements AutoCloseable {
         boolean updating;
         Status status = Status.CHANGING;
         private int reviewsUnexpected;
+        private int reviewsStuck;
 
         private Absent(Plugin<R> plugin, boolean lostInUpdate) {
             this.plugin = plugin;
@@ -73,6 +74,9 @@ public abstract class PluginTracker<R> implements AutoCloseable {
 
     /** Is called when a plugin is no longer expected. */
     protected void removed(PluginId id) {}
+
+    /** Is called when a plugin has been absent for a second, and will not come by itself. */
+    protected void stuck(PluginId id, Status status) {}
 
     /** Returns whether the plugin's bundle stays expected for as long as it has no plugin registered. */
     protected boolean isRequired(PluginId id) {
@@ -118,6 +122,7 @@ public abstract class PluginTracker<R> implements AutoCloseable {
         if (gone == null) {
             return Optional.empty();
         }
+        bundles.left(gone.id.bundle(), gone.selection.idle());
         boolean updating = closed || bundles.updating();
         // An active bundle that unregisters a plugin by its own code has turned it off.
         boolean expected = updating || gone.component != NONE || !bundles.isActive(gone.id.bundle());
@@ -135,16 +140,26 @@ public abstract class PluginTracker<R> implements AutoCloseable {
 
     /** Expects the plugins that bundles declare and have not registered yet. To be called before the member serves; may block. */
     public final void expectDeclared() {
+        expectDeclared(bundle -> true);
+    }
+
+    /** The same for some bundles, by their names. */
+    final void expectDeclared(Predicate<String> which) {
         Map<PluginId, Selection> declared = bundles.declared(boundComponents());
         synchronized (this) {
             declared.forEach((id, selection) -> {
-                if (!selection.idle() && !isKnown(id::equals)) {
+                if (which.test(id.bundle()) && !selection.idle() && !isAccountedFor(id)) {
                     absent.add(new Absent<R>(new Plugin<R>(id, selection, NONE, null), false));
                     reviews.wake();
                 }
             });
             publish();
         }
+    }
+
+    /** What was seen of a bundle's plugins says more than its manifest, which would make all requests wait. */
+    private boolean isAccountedFor(PluginId id) {
+        return id.name().isEmpty() ? isKnown(known -> known.bundle().equals(id.bundle())) : isKnown(id::equals);
     }
 
     /** Forgets the absent plugins that are not coming back. Returns whether any are left. */
@@ -169,10 +184,15 @@ public abstract class PluginTracker<R> implements AutoCloseable {
                 switch (status) {
                     case REMOVED -> false;
                     case STOPPED -> updating || one.lostInUpdate;
-                    case CHANGING, WAITING -> true;
+                    case INACTIVE, CHANGING, UNCONFIGURED, WAITING -> true;
                     case RUNNING -> updating;
                 };
         one.reviewsUnexpected = expected ? 0 : Math.min(one.reviewsUnexpected + 1, GRACE_REVIEWS);
+        boolean stuck = !updating && (status == Status.INACTIVE || status == Status.UNCONFIGURED);
+        one.reviewsStuck = stuck ? Math.min(one.reviewsStuck + 1, GRACE_REVIEWS + 1) : 0;
+        if (one.reviewsStuck == GRACE_REVIEWS) {
+            stuck(id, status);
+        }
         boolean started = status == Status.RUNNING && id.name().isEmpty() && hasRegistered(id.bundle());
         boolean over = started || status == Status.REMOVED || one.reviewsUnexpected == GRACE_REVIEWS;
         if (over && !isMissed(id) && absent.remove(one)) {

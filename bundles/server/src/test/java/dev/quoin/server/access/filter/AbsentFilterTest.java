@@ -50,7 +50,7 @@ class AbsentFilterTest {
         time.busyPools();
         Outcome queued = put();
         bundles.updating = true;
-        bundles.status = Status.STOPPED;
+        bundles.status = Status.INACTIVE;
 
         chain.remove(first);
         time.freePools();
@@ -69,8 +69,8 @@ class AbsentFilterTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"WAITING", "CHANGING"})
-    void theyWaitWithoutAnUpdateWhileTheBundleIsMeantToHaveTheFilter(Status status) {
+    @EnumSource(names = {"WAITING", "CHANGING", "INACTIVE", "UNCONFIGURED"})
+    void theyWaitWithoutAnUpdateUntilTheBundleIsUninstalled(Status status) {
         bundles.status = status;
         chain.remove(addComponent(REFUSING));
         Outcome put = put();
@@ -78,7 +78,7 @@ class AbsentFilterTest {
         pass(30);
         assertThat(put.outcome).isEqualTo(WAITS);
         assertThat(state().failsReadiness()).isTrue();
-        assertThat(state().problem()).contains("quoin bundle stop guard");
+        assertThat(state().problem()).contains("quoin bundle uninstall guard");
 
         bundles.status = Status.REMOVED;
         time.pass(Duration.ofMillis(PluginTracker.REVIEW_MILLIS + HeldRequests.TICK_MILLIS));
@@ -89,7 +89,7 @@ class AbsentFilterTest {
     @Test
     void aFailedUpdateThatLeavesTheBundleStoppedOpensNothing() {
         bundles.updating = true;
-        bundles.status = Status.STOPPED;
+        bundles.status = Status.INACTIVE;
         chain.remove(addComponent(REFUSING));
         bundles.updating = false;
         Outcome put = put();
@@ -100,10 +100,8 @@ class AbsentFilterTest {
         assertThat(state().condition()).isEqualTo(Condition.MISSING);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"STOPPED", "RUNNING"})
-    void aContainersStopOrADisabledComponentHoldsOnlyForTheGracePeriod(Status status) {
-        bundles.status = status;
+    @Test
+    void aDisabledComponentHoldsOnlyForTheGracePeriod() {
         chain.remove(addComponent(REFUSING));
         Outcome put = put();
 
@@ -340,6 +338,9 @@ class AbsentFilterTest {
         public boolean updating() {
             return updating;
         }
+
+        @Override
+        public void left(String bundle, boolean idle) {}
 
         @Override
         public Status status(String bundle, Set<Long> bound) {
