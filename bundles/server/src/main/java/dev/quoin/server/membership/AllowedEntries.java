@@ -53,6 +53,11 @@ public final class AllowedEntries {
         return minor() >= 5;
     }
 
+    /** Whether the cluster's version is undecided, and will allow a password's hash alone unless a member turns out to be older. */
+    public boolean expectsPasswordHashAlone() {
+        return minor() == 0 && level.atLeast(CompatibilityLevel.V3_5);
+    }
+
     /** Whether raw v2 requests may be proposed: etcd 3.6 applies only two of them, and 3.7 panics on all. */
     public boolean allowsV2() {
         return !allowsMembershipAsV3();

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,18 +102,20 @@ class MixedClusterTest {
     }
 
     @Test
-    void aPasswordIsSetBeforeAllMembersOfANewClusterHaveStarted() throws IOException {
+    void aPasswordWaitsUntilAllMembersOfANewClusterHaveStarted() throws IOException {
         List<Kind> kinds = List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD);
         try (Cluster cluster =
                 Cluster.of(directory, kinds, member -> member.embedded().flags("--bcrypt-cost=4"))) {
             Server first = cluster.member(0).at(Release.named("3.5")).launch();
             cluster.member(1).at(Release.named("3.5")).launch();
             first.awaitAnswer("/version", "\"etcdcluster\":\"3.0.0\"");
+            Server late = cluster.member(2);
             try (Rpcs quoin = new Rpcs(first)) {
-                quoin.enable("r");
+                CompletableFuture<String> enabled = CompletableFuture.supplyAsync(() -> quoin.enable("r"));
+                late.launch();
+                enabled.join();
             }
 
-            Server late = cluster.member(2).launch();
             Await.until(
                     "the login on the late member",
                     () -> late.etcdctl("--user=root:r", "put", "k", "v").status() == 0);

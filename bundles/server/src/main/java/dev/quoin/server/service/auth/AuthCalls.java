@@ -60,6 +60,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private final Supplier<ResponseHeader> header;
     private final AuthQueries queries;
     private final AuthEntries entries;
+    private final HeldPasswords held;
     private final MemberExecutors.Pool bcrypt;
     private volatile boolean closed;
 
@@ -89,6 +90,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         this.header = header;
         this.queries = new AuthQueries(level);
         this.entries = new AuthEntries(authorizer, allowed, level);
+        this.held = new HeldPasswords(allowed::expectsPasswordHashAlone, executors);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.bcrypt = executors.pool("quoin-bcrypt", threads, PASSWORDS_WAITING_MAX);
     }
@@ -249,7 +251,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
                         applied -> checked.done(as(response, withHeader(response, applied.getHeader()))));
             };
             if (AuthEntries.hasPassword(request)) {
-                withBcrypt(checked, change);
+                held.whenDecided(checked, () -> withBcrypt(checked, change));
             } else {
                 run(change, checked);
             }
@@ -317,6 +319,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        held.close();
         bcrypt.close();
     }
 

@@ -23,8 +23,8 @@ import java.util.List;
 /**
  * Validates a request that changes users or roles, and prepares it for the log.
  *
- * <p>While a new cluster's version is 3.0.0, a member of the version before may be still to start. Until then an empty
- * password gets {@code not capable} from level 3.5 on, and so does {@code --no-password} at level 3.4.
+ * <p>While a new cluster's version is 3.0.0, a member of the version before may be still to start. Until then a password
+ * {@linkplain HeldPasswords waits} from level 3.5 on, and {@code --no-password} gets {@code not capable} at level 3.4.
  */
 final class AuthEntries {
     /** Names are database keys; etcd stops on one beyond 32 KiB. */
@@ -58,7 +58,9 @@ final class AuthEntries {
 
     /** Whether {@link #prepare} may run bcrypt. */
     static boolean hasPassword(Message request) {
-        return request instanceof AuthUserAddRequest || request instanceof AuthUserChangePasswordRequest;
+        return request instanceof AuthUserAddRequest add
+                ? !add.getOptions().getNoPassword()
+                : request instanceof AuthUserChangePasswordRequest;
     }
 
     /** Refuses what must not reach the log, and hashes passwords. */
