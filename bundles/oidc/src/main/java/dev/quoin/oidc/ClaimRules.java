@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides by the claims of a verified token whether it is meant for this cluster, and which user it gets.
  *
- * <p>If the name claim is {@code email}, a token whose {@code email_verified} or {@code xms_edov} is false is declined.
+ * <p>Rules that read the claim {@code email} need {@code email_verified} or {@code xms_edov} to be true, and neither to be false.
  * The required claims {@code scope} and {@code scp} count as arrays.
  *
  * @param trustedAudiences the further audiences that a token may have; if there are none, it may have any
@@ -47,10 +47,8 @@ record ClaimRules(
         if (!(find(claims, nameClaim) instanceof String name) || name.isEmpty()) {
             throw new BadJOSEException("the token has no text in the claim " + nameClaim);
         }
-        for (String verified : EMAIL_VERIFIED) {
-            if (nameClaim.equals("email") && claims.get(verified) != null) {
-                expect(claims, verified, List.of("true", "1"));
-            }
+        if (reads("email")) {
+            expectVerifiedEmail(claims);
         }
         if (groups.isEmpty()) {
             return new Authentication(prefix + name, expires);
@@ -63,6 +61,24 @@ record ClaimRules(
         }
         throw mismatch(
                 claims, groupsClaim, groups.stream().map(Map.Entry::getKey).toList());
+    }
+
+    private boolean reads(String claim) {
+        return nameClaim.equals(claim)
+                || (!groups.isEmpty() && groupsClaim.equals(claim))
+                || required.stream().anyMatch(one -> one.getKey().equals(claim));
+    }
+
+    private static void expectVerifiedEmail(Map<String, ?> claims) throws BadJOSEException {
+        List<String> present =
+                EMAIL_VERIFIED.stream().filter(name -> claims.get(name) != null).toList();
+        if (present.isEmpty()) {
+            throw new BadJOSEException("the claim email counts only with the claim email_verified;"
+                    + " have the issuer add it, or use another claim");
+        }
+        for (String verified : present) {
+            expect(claims, verified, List.of("true", "1"));
+        }
     }
 
     private static void expect(Map<String, ?> claims, String name, List<String> anyOf) throws BadJOSEException {

@@ -28,6 +28,10 @@ class ClaimRulesTest {
             require=kubernetes.io.namespace=n | 'aud': 'a', 'kubernetes.io': {'namespace': 'n'} | user s
             claim=email | 'aud': 'a', 'email': 'e', 'xms_edov': true | user e
             claim=email | 'aud': 'a', 'email': 'e', 'xms_edov': false | the claim xms_edov needs one of [true, 1], and has [false]
+            claim=email | 'aud': 'a', 'email': 'e' | the claim email counts only with the claim email_verified; have the issuer add it, or use another claim
+            require=email=e | 'aud': 'a', 'email': 'e' | the claim email counts only with the claim email_verified; have the issuer add it, or use another claim
+            groups-claim=email,group=e=u | 'aud': 'a', 'email': 'e' | the claim email counts only with the claim email_verified; have the issuer add it, or use another claim
+            claim=sub | 'aud': 'a', 'email': 'e', 'email_verified': false | user s
             group=g=first,group=h=second,prefix=p: | 'aud': 'a', 'groups': ['h', null, {}, 'g'] | user first p:s
             group=cn=g%2Cdc=x=u | 'aud': 'a', 'groups': 'cn=g,dc=x' | user u s
             group=g=u | 'aud': 'a', 'groups': ['gg'] | the claim groups needs one of [g], and has [gg]
@@ -42,7 +46,7 @@ class ClaimRulesTest {
             keycloak | 'aud': ['etcd', 'account'], 'preferred_username': 'al', 'realm_access': {'roles': ['etcd-ops']} | user ops al
             microsoftonline | 'aud': 'CLIENT_ID', 'oid': '1-2', 'roles': ['Etcd.Ops'] | user ops 1-2
             google | 'aud': 'CLIENT_ID', 'email': 'e', 'email_verified': true, 'hd': 'example.com' | user staff e
-            google | 'aud': 'CLIENT_ID', 'email': 'e' | the claim hd needs one of [example.com], and has []
+            google | 'aud': 'CLIENT_ID', 'email': 'e', 'email_verified': true | the claim hd needs one of [example.com], and has []
             github | 'aud': 'etcd', 'repository_id': '123456', 'ref': 'refs/heads/main' | user deploy s
             github | 'aud': 'etcd', 'repository_id': '9', 'ref': 'refs/heads/main' | the claim repository_id needs one of [123456], and has [9]
             cognito | 'client_id': 'CLIENT_ID', 'token_use': 'access', 'cognito:groups': ['ops'] | user ops s

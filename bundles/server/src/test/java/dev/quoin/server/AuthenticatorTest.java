@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,10 +8,12 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.quoin.api.authenticator.Authentication;
 import dev.quoin.api.authenticator.Authenticator;
+import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableResponse;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
@@ -81,6 +84,10 @@ class AuthenticatorTest {
     void start(@TempDir Path directory) throws Exception {
         Path key = Files.writeString(directory.resolve("key"), "a key for the tokens of this test alone");
         WiredPeers network = new WiredPeers(new SystemClock());
+        // A user without a password needs the cluster's version.
+        network.answers = request -> request.path().equals("/version")
+                ? new PeerResponse(200, Map.of(), "{\"etcdserver\": \"3.4.23\"}".getBytes(UTF_8))
+                : new PeerResponse(404, Map.of(), new byte[0]);
         for (String name : List.of("a", "b")) {
             Map<String, Object> settings = WiredMember.settings(name, "a=http://a:1,b=http://b:1");
             settings.put("election$_$timeout", 2_000L);
@@ -95,7 +102,13 @@ class AuthenticatorTest {
         }
         first = members.get(0);
         second = members.get(1);
-        for (String user : List.of("name: 'root' password: 'r'", "name: 'alice' password: 'p'")) {
+        Await.until(
+                "the cluster version",
+                () -> first.member.state().membership().clusterVersion().equals("3.4.0"));
+        for (String user : List.of(
+                "name: 'root' password: 'r'",
+                "name: 'alice' options { no_password: true }",
+                "name: 'bob' password: 'p'")) {
             manage(TextFormat.parse(user, AuthUserAddRequest.class), AuthUserAddResponse.getDefaultInstance());
         }
         manage(
@@ -121,7 +134,7 @@ class AuthenticatorTest {
         assertThat(user(second, "of:alice")).isEqualTo("alice");
         assertThat(user(first, "Bearer of:alice")).isEqualTo("alice");
         assertThat(user(first, "other")).isEqualTo(INVALID);
-        assertThat(login(first, "alice", "other")).isEqualTo(FAILED);
+        assertThat(login(first, "bob", "other")).isEqualTo(FAILED);
     }
 
     @Test
@@ -132,6 +145,15 @@ class AuthenticatorTest {
             assertThat(List.of(user(second, token), user(first, token))).containsOnly("alice");
             assertThat(first.member.services().auth().service().loginMillisLeft(new Caller(token, "")))
                     .isBetween(1L, 3_600_000L);
+        }
+    }
+
+    @Test
+    void aUserWithAPasswordCannotBeNamed() throws Exception {
+        for (WiredMember member : members) {
+            assertThat(login(member, "bob", "of:bob")).isEqualTo(FAILED);
+            assertThat(login(member, "bob", "as bob")).isEqualTo(FAILED);
+            assertThat(user(member, "of:bob")).isEqualTo(INVALID);
         }
     }
 
@@ -176,8 +198,8 @@ class AuthenticatorTest {
                 BEFORE_IT);
         try {
             for (WiredMember issuer : members) {
-                String token = login(issuer, "alice", "p");
-                assertThat(user(first, token)).isEqualTo("alice");
+                String token = login(issuer, "bob", "p");
+                assertThat(user(first, token)).isEqualTo("bob");
                 assertThat(first.member.services().auth().service().loginMillisLeft(new Caller(token, "")))
                         .isEqualTo(Long.MAX_VALUE);
                 String unknown = (token.startsWith("x") ? "y" : "x") + token.substring(1);

@@ -66,7 +66,7 @@ public final class BadPlugin implements RequestFilter, Authenticator, HttpHandle
             return Optional.empty();
         }
         Fault.at("authenticator request");
-        return Optional.of(new Authentication("alice", Instant.now().plusSeconds(60)));
+        return Optional.of(new Authentication("alice", Instant.now().plusSeconds(60), "anyone"));
     }
 
     @Override

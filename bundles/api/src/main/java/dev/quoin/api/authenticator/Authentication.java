@@ -6,10 +6,10 @@ import java.util.Objects;
 /**
  * Credentials that an {@link Authenticator} has accepted.
  *
- * @param user the etcd user that the caller acts as
+ * @param user the etcd user that the caller acts as. The member refuses one that has a password, unless there is a subject
  * @param expires when the login expires; the caller's watches and its waiting lock and election calls end then too
  * @param subject who the caller is, if several callers share the user, and otherwise the empty string. The audit log
- *     records up to 1,024 characters of it. It has no effect on permissions.
+ *     records up to 1,024 characters of it. Give one only if your settings name the user, and not the credentials.
  */
 public record Authentication(String user, Instant expires, String subject) {
     /** Creates the result of a successful check. No argument may be null. */

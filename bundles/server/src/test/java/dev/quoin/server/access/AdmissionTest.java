@@ -212,7 +212,7 @@ class AdmissionTest {
                 new Authenticator() {
                     @Override
                     public Optional<Authentication> checkToken(String token) {
-                        return Optional.of(new Authentication("alice", expires));
+                        return Optional.of(new Authentication("alice", expires, "one of several"));
                     }
                 },
                 SERVICE);

@@ -86,7 +86,9 @@ class AuthenticatorClusterTest {
                 quoin.awaitAnswer("/version", "\"etcdcluster\":\"" + release + ".0\"");
             }
             cluster.moveLeaderTo(cluster.member(0));
-            first.addUser("", "alice", "own");
+            first.addUserWithoutPassword("", "alice");
+            first.addUser("", "carol", "own");
+            first.call("", "Auth/UserGrantRole", "user: 'carol' role: 'alice'");
             String root = first.enable("r");
             String bearer = issuer.token("alice");
             for (Rpcs quoin : List.of(first, second)) {
@@ -111,7 +113,7 @@ class AuthenticatorClusterTest {
                 assertThat(quoins).noneMatch(quoin -> quoin.wholeLog().contains(part));
             }
 
-            String own = etcd.login("alice", "own");
+            String own = etcd.login("carol", "own");
             assertThat(List.of(etcd, first, second))
                     .allMatch(member -> member.outcome(own, "KV/Range", "key: '/alice/etcdctl'")
                             .contains("value"));
@@ -139,7 +141,7 @@ class AuthenticatorClusterTest {
                 Rpcs rpcs = new Rpcs(member);
                 Rpcs proxied = new Rpcs(proxy)) {
             member.quoin("bundle", "install", plugin);
-            rpcs.addUser("", "alice", "own");
+            rpcs.addUserWithoutPassword("", "alice");
             String root = rpcs.enable("r");
             String lasting = issuer.token("alice");
             Await.answer("the issuer's keys", () -> proxied.call(proxied.login("alice", lasting), "KV/Put", PUT));

@@ -45,7 +45,9 @@ class OidcTest {
                 .flags("--bcrypt-cost=4", "--enable-console", "--auth-audit-log=" + audit)
                 .startReady();
         rpcs = new Rpcs(member);
-        rpcs.addUser("", "alice", "own");
+        rpcs.addUserWithoutPassword("", "alice");
+        rpcs.addUser("", "carol", "own");
+        rpcs.call("", "Auth/UserGrantRole", "user: 'carol' role: 'alice'");
         rpcs.enable("r");
         alice = issuer.token("alice");
         awaitKeys();
@@ -63,7 +65,7 @@ class OidcTest {
         assertThat(member.print("--user=alice:" + alice, "put", "/alice/k", "v"))
                 .isEqualTo("OK\n");
         assertThat(member.tryPrint("--user=root:" + alice, "get", "/other")).contains("permission denied");
-        assertThat(member.print("--user=alice:own", "get", "/alice/k")).isEqualTo("/alice/k\nv\n");
+        assertThat(member.print("--user=carol:own", "get", "/alice/k")).isEqualTo("/alice/k\nv\n");
     }
 
     @Test
@@ -88,6 +90,7 @@ class OidcTest {
                     issuer.token("alice", Instant.now().minusSeconds(1)),
                     foreign.token("alice"),
                     issuer.token("root"),
+                    issuer.token("carol"),
                     issuer.token("bob"))) {
                 assertThat(rpcs.outcome(token, "KV/Range", READ)).contains(INVALID);
                 assertThat(rpcs.outcome(token, "Watch/Watch", "create_request {" + READ + "}"))
@@ -145,7 +148,7 @@ class OidcTest {
 
     @Test
     void whileTheBundleIsStoppedOnlyEtcdsOwnCredentialsWork() throws Exception {
-        String own = rpcs.login("alice", "own");
+        String own = rpcs.login("carol", "own");
         member.quoin("bundle", "stop", "oidc");
         try {
             assertThat(rpcs.outcome(alice, "KV/Range", READ)).contains(INVALID);

@@ -116,6 +116,16 @@ final class Rpcs implements AutoCloseable {
     /** Adds a user with a role of the same name that may read and write the keys below {@code /NAME/}. */
     void addUser(String token, String name, String password) {
         call(token, "Auth/UserAdd", "name: '%s' password: '%s'".formatted(name, password));
+        addOwnRole(token, name);
+    }
+
+    /** The same for a user who logs in through an authenticator. */
+    void addUserWithoutPassword(String token, String name) {
+        call(token, "Auth/UserAdd", "name: '%s' options { no_password: true }".formatted(name));
+        addOwnRole(token, name);
+    }
+
+    private void addOwnRole(String token, String name) {
         call(token, "Auth/RoleAdd", "name: '%s'".formatted(name));
         call(
                 token,

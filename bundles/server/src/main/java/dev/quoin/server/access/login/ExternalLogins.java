@@ -255,10 +255,16 @@ public final class ExternalLogins implements AutoCloseable {
         if (roles == null) {
             return "the user does not exist";
         }
-        if (!allowRoot && (roles.contains(AuthState.ROOT) || grant.user().equals(AuthState.ROOT))) {
-            return "the user is root or has the root role, and --authenticator-allow-root is not set";
+        if (roles.contains(AuthState.ROOT) || grant.user().equals(AuthState.ROOT)) {
+            return allowRoot
+                    ? null
+                    : "the user is root or has the root role, and --authenticator-allow-root is not set";
         }
-        return null;
+        // A user that callers share was named by the authenticator's settings, and not by whoever issued the
+        // credentials.
+        return grant.subject().isEmpty() && state.hasPassword(grant.user())
+                ? "the user has a password; delete it, and add it again with --no-password"
+                : null;
     }
 
     private @Nullable String refusal(AuthState state, Grant grant) {

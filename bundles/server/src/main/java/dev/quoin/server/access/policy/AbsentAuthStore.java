@@ -144,6 +144,11 @@ public final class AbsentAuthStore implements AuthStore, AuthState {
     }
 
     @Override
+    public boolean hasPassword(String user) {
+        return false;
+    }
+
+    @Override
     public @Nullable List<Permission> permissionsOf(String role) {
         return null;
     }
