@@ -38,6 +38,9 @@ final class V2Registry implements Registry {
     /** Request Timeout and Too Many Requests. */
     private static final Set<Integer> TRY_AGAIN = Set.of(408, 429);
 
+    /** Neither it nor a cause quotes the URL, whose path is the cluster's token. */
+    private static final String INVALID_URL = "discovery: invalid URL in --discovery; give http[s]://HOST[:PORT]/TOKEN";
+
     private static final Duration POLL_MIN = Duration.ofSeconds(1);
     private static final int BODY_BYTES_MAX = 4 << 20;
     private static final int REDIRECTS_MAX = 10;
@@ -72,14 +75,14 @@ final class V2Registry implements Registry {
 
     /** Without {@code proxy}, the variables of the environment name one. */
     static V2Registry open(String url, String proxy) throws DiscoveryException {
-        Address service = parse(url, "discovery: invalid URL \"" + url + "\"");
+        Address service = parse(url, INVALID_URL);
         String base = service + url.strip().replaceFirst("^[^/]*//[^/?#]*", "").replaceFirst("/*([?#].*)?$", "");
         try {
             return new V2Registry(
                     new URI(base).toString(),
                     proxy.isEmpty() ? new ProxyRules(System.getenv()) : ProxyRules.always("--discovery-proxy", proxy));
         } catch (URISyntaxException e) {
-            throw new DiscoveryException("discovery: invalid URL \"" + url + "\"", e);
+            throw new DiscoveryException(INVALID_URL);
         } catch (IOException e) {
             throw new DiscoveryException("invalid proxy address: " + e.getMessage(), e);
         }
@@ -93,7 +96,7 @@ final class V2Registry implements Registry {
             }
             return address;
         } catch (URISyntaxException e) {
-            throw new DiscoveryException(error, e);
+            throw new DiscoveryException(error);
         }
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the {@code ETCD_*} environment variables, each of which stands for a flag. */
 final class Environment {
     private static final String PREFIX = "ETCD_";
+    private static final String MASK = "***";
     private static final String VERSION = "ETCD_VERSION";
 
     private final Map<String, String> variables;
@@ -70,22 +71,29 @@ final class Environment {
             throw new Refusal(Refusal.Form.TOLD, key);
         }
         if (flag == null || value.isEmpty() || key.equals(VERSION)) {
-            log.unknownVariable(key, shown(key, value));
+            // It may be anything, such as a misspelled name for a password.
+            log.unknownVariable(key, value.isEmpty() ? "" : MASK);
             return null;
         }
         Refusal refusal = give(flag, value);
         if (refusal == null) {
-            log.usedVariable(key, shown(key, value));
+            log.usedVariable(key, shown(flag.name(), value));
         }
         return refusal;
     }
 
-    /** Masks a password, which may also follow a user's name. */
-    private static String shown(String key, String value) {
-        if (key.endsWith("_PASSWORD") && !value.isEmpty()) {
-            return "***";
+    /** Masks the secret in a flag's value. The log itself masks the credentials of URLs that have a scheme. */
+    private static String shown(String flag, String value) {
+        // auth-token names a kind of token and the files of its keys.
+        if (flag.endsWith("-password") || (flag.endsWith("-token") && !flag.equals("auth-token"))) {
+            return MASK;
+        } else if (flag.endsWith("-user")) {
+            return value.replaceFirst("(?s):.*", ":" + MASK);
+        } else if (flag.equals("discovery-proxy")) {
+            return value.replaceFirst("(?s)^(\\w+://)?.*@", "$1" + MASK + "@");
         }
-        return key.endsWith("_USER") ? value.replaceFirst("(?s):.*", ":***") : value;
+        // The path of a discovery URL is its token.
+        return flag.equals("discovery") ? value.replaceFirst("(?s)(?<![:/])/.+", "/" + MASK) : value;
     }
 
     private @Nullable Refusal give(Flag flag, String value) {

@@ -1,5 +1,7 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.lib.log.UrlCredentials;
+
 /** The reason why the process does not start. Its {@link Form} determines how it is reported, and the exit status. */
 public final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
@@ -20,7 +22,7 @@ public final class Refusal extends Exception {
     private final Form form;
 
     public Refusal(Form form, String reason) {
-        super(reason);
+        super(UrlCredentials.mask(reason));
         this.form = form;
     }
 

@@ -54,7 +54,11 @@ class TranscriptTest {
         Launched launched = Launched.with(directory, variables, arguments);
         assertThat(launched.plan().isPresent() ? "starts" : "exit " + launched.status())
                 .isEqualTo(lines.get(1));
-        List<String> expected = lines.subList(2, lines.size());
+        // Unlike etcd, the launcher hides the value of a variable that it does not know.
+        List<String> expected = lines.stream()
+                .skip(2)
+                .map(line -> line.replaceFirst("(unrecognized environment variable \\w+=).+", "$1***"))
+                .toList();
         if (launched.status() == 2) {
             assertThat(launched.err().lines().limit(1)).isEqualTo(expected);
         } else {

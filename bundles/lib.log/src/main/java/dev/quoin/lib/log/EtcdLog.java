@@ -18,7 +18,7 @@ public final class EtcdLog implements AutoCloseable {
     private static final ThreadLocal<StringBuilder> BUFFER = ThreadLocal.withInitial(() -> new StringBuilder(512));
 
     private volatile LogLevel level;
-    private volatile @Nullable MaskedSecrets secrets;
+    private volatile MaskedSecrets secrets = new MaskedSecrets(List.of());
     private final LineFormat format;
     private final LogOutput output;
     private final Clock clock = Clock.systemUTC();
@@ -123,11 +123,9 @@ public final class EtcdLog implements AutoCloseable {
             cause = printable(cause);
         }
         MaskedSecrets known = secrets;
-        if (known != null) {
-            message = known.text(message);
-            fields = fields.stream().map(known::field).toList();
-            cause = known.cause(cause);
-        }
+        message = known.text(message);
+        fields = fields.stream().map(known::field).toList();
+        cause = known.cause(cause);
         if (host != null) {
             host.write(lineLevel, message, fields, cause);
             return;

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps known secrets out of the log. A plugin's exception may quote one, and SCR logs such exceptions. */
+/**
+ * Keeps known secrets, and the credentials in any URL, out of the log. An error may quote its input, a plugin's exception may quote
+ * a secret, and SCR logs such exceptions.
+ */
 record MaskedSecrets(List<String> longestFirst) {
     private static final int CAUSES_MAX = 16;
 
@@ -28,7 +31,7 @@ record MaskedSecrets(List<String> longestFirst) {
         for (String secret : longestFirst) {
             masked = masked.replace(secret, "***");
         }
-        return masked;
+        return UrlCredentials.mask(masked);
     }
 
     LogLine.Field field(LogLine.Field field) {
@@ -46,7 +49,7 @@ record MaskedSecrets(List<String> longestFirst) {
     }
 
     private boolean quotesOne(String text) {
-        return longestFirst.stream().anyMatch(text::contains);
+        return !text(text).equals(text);
     }
 
     private @Nullable Throwable copy(@Nullable Throwable original, int depth) {

@@ -21,6 +21,16 @@ final class MaskedSecretsTest {
     }
 
     @Test
+    void masksTheCredentialsOfEveryUrlAndNothingElse() {
+        assertThat(secrets.text("a=http://ann:p@ss,1@a:1,b=https://token@b/x"))
+                .isEqualTo("a=http://***@a:1,b=https://***@b/x");
+        assertThat(JsonFormat.stack(secrets.cause(new IOException("http://ann:plum@a"))))
+                .doesNotContain("plum");
+        String plain = "ann@example.com at http://a:1/users/@me, and http://b to bob@example.com";
+        assertThat(secrets.text(plain)).isEqualTo(plain);
+    }
+
+    @Test
     void leavesOtherExceptionsAsTheyAre() {
         Throwable thrown = new IOException("plum");
         assertThat(secrets.cause(thrown)).isSameAs(thrown);

@@ -1,5 +1,6 @@
 package dev.quoin.ctl;
 
+import dev.quoin.etcdctl.cli.Endpoints;
 import dev.quoin.os.BlockingOutput;
 import dev.quoin.os.FailureText;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -9,11 +10,15 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.logging.LogManager;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The parser settings and error reporting that all commands share. */
 public final class Commands {
@@ -24,13 +29,25 @@ public final class Commands {
      * no special meaning. A failure is printed without a stack trace.
      */
     public static CommandLine parser(Object command) {
-        return new CommandLine(command)
+        CommandLine parser = new CommandLine(command);
+        IParameterExceptionHandler usual = parser.getParameterExceptionHandler();
+        return parser.setParameterExceptionHandler(
+                        (mistake, arguments) -> usual.handleParseException(withoutValue(mistake), arguments))
                 .registerConverter(Path.class, Commands::path)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Commands::execute)
                 .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line));
+    }
+
+    /** Names an unknown option without what follows it, because it may be a misspelled {@code --password}. */
+    private static ParameterException withoutValue(ParameterException mistake) {
+        if (mistake instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+            String name = unmatched.getUnmatched().get(0).split("=", 2)[0];
+            return new UnmatchedArgumentException(mistake.getCommandLine(), List.of(name));
+        }
+        return mistake;
     }
 
     /** The tools use the bundles' classes, of which a custom distribution may lack some. */
@@ -86,6 +103,6 @@ public final class Commands {
     /** What to tell the user of a failure. */
     public static String message(Exception failure) {
         String advice = failure instanceof AccessDeniedException ? "; run this command as the member's user" : "";
-        return FailureText.of(failure) + advice;
+        return Endpoints.withoutUsers(FailureText.of(failure)) + advice;
     }
 }

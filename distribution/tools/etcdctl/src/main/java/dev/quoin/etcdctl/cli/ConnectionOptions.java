@@ -99,7 +99,9 @@ public final class ConnectionOptions {
     /** The endpoints that were given, or those that DNS names now. */
     public List<String> endpoints() {
         return arguments.text("discovery-srv").isEmpty()
-                ? arguments.list("endpoints")
+                ? arguments.list("endpoints").stream()
+                        .map(Endpoints::withoutUser)
+                        .toList()
                 : Endpoints.discover(
                         arguments.text("discovery-srv"),
                         arguments.text("discovery-srv-name"),

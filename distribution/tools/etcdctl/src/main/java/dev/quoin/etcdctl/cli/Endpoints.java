@@ -18,6 +18,16 @@ import org.jspecify.annotations.Nullable;
 public final class Endpoints {
     private Endpoints() {}
 
+    /** Drops a URL's user and password, which no connection sends, and which messages about the endpoint would show. */
+    public static String withoutUser(String url) {
+        return url.startsWith("unix") ? url : url.replaceFirst("^(\\w+://)?[^/]*@", "$1");
+    }
+
+    /** The same for each URL that a message quotes. */
+    public static String withoutUsers(String message) {
+        return message.replaceAll("://[^\\s/]*@", "://");
+    }
+
     /** The URLs in a domain's SRV records {@code _etcd-client-ssl._tcp} and, where allowed, {@code _etcd-client._tcp}. */
     public static List<String> discover(String domain, String serviceName, boolean allowPlain, Terminal terminal) {
         List<String> urls = new ArrayList<>();

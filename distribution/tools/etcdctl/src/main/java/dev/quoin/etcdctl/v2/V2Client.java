@@ -101,6 +101,7 @@ final class V2Client {
         endpoints = setting("discovery-srv").isEmpty()
                 ? Stream.of((urls.isEmpty() ? "http://127.0.0.1:2379,http://127.0.0.1:4001" : urls).split(",", -1))
                         .map(String::strip)
+                        .map(Endpoints::withoutUser)
                         .map(url -> (url.contains("://") ? url : "http://" + url).replaceFirst("/$", ""))
                         .toList()
                 : Endpoints.discover(
