@@ -70,7 +70,7 @@ final class Endpoint implements AutoCloseable {
 
     /** Opens every listener, or none and throws. */
     static Endpoint open(EndpointSettings settings, ListenerContext context) throws EndpointException {
-        TlsListeners tls = TlsListeners.open(settings);
+        TlsListeners tls = TlsListeners.open(settings, context.protection());
         Endpoint endpoint = new Endpoint(settings, context);
         try {
             endpoint.openAll(tls);

@@ -51,6 +51,7 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
     public EndpointComponent(
             BundleContext context,
             @Reference CallMetering calls,
+            @Reference PeerTlsComponent peerTls,
             @Reference ClientGate clients,
             @Reference LeadershipTransfer leadershipTransfer,
             @Reference KeptSockets sockets,
@@ -58,7 +59,14 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
             @Reference FailureReport failure) {
         scopes = new CallScopes(context);
         endpoint = new LiveEndpoint(
-                peers, calls.metering(), leadershipTransfer::begin, clients.gate, sockets, readiness, failure);
+                peers,
+                peerTls.protection(),
+                calls.metering(),
+                leadershipTransfer::begin,
+                clients.gate,
+                sockets,
+                readiness,
+                failure);
     }
 
     @Activate

@@ -6,6 +6,9 @@ package dev.quoin.endpoint;
 
     String data$_$dir() default "default.etcd";
 
+    /** No flag: the bundle settings adds it in a container, where the member has a data-dir of its own. */
+    String quoin_member$_$data$_$dir() default "";
+
     String[] listen$_$client$_$urls() default "http://localhost:2379";
 
     String[] listen$_$client$_$http$_$urls() default {};
@@ -53,6 +56,8 @@ package dev.quoin.endpoint;
     String[] client$_$cert$_$allowed$_$hostname() default {};
 
     boolean auto$_$tls() default false;
+
+    String peer$_$ca$_$key$_$file() default "";
 
     String peer$_$cert$_$file() default "";
 

@@ -14,6 +14,7 @@ import java.util.List;
  *
  * @param clientHttp the HTTP-only listeners; if there are any, those of {@code client} serve only gRPC
  * @param dialTls the client certificate for connections to other members; if absent, the peer listener's is used
+ * @param peerCaKeyFile the empty path for none
  * @param selfSignedYears the validity of a self-signed certificate
  * @param clientConnectionsMax 0 for as many as the heap and the limit on open files allow
  * @param extensive whether to measure how long each call takes
@@ -29,6 +30,8 @@ record EndpointSettings(
         TlsFiles peerTls,
         boolean peerAutoTls,
         TlsFiles dialTls,
+        Path peerCaKeyFile,
+        Path memberDataDir,
         int selfSignedYears,
         AccessRules access,
         CallLimits limits,
@@ -78,6 +81,11 @@ record EndpointSettings(
                 config.peer$_$auto$_$tls(),
                 TlsFiles.of(
                         Path.of(config.peer$_$client$_$cert$_$file()), Path.of(config.peer$_$client$_$key$_$file())),
+                Path.of(config.peer$_$ca$_$key$_$file()),
+                Path.of(
+                        config.quoin_member$_$data$_$dir().isEmpty()
+                                ? config.data$_$dir()
+                                : config.quoin_member$_$data$_$dir()),
                 config.self$_$signed$_$cert$_$validity(),
                 AccessRules.clients(
                         list(config.cors()), list(config.host$_$whitelist()), list(config.advertise$_$client$_$urls())),
@@ -91,6 +99,10 @@ record EndpointSettings(
                 config.socket$_$reuse$_$port(),
                 config.socket$_$reuse$_$address(),
                 config.metrics().equals("extensive"));
+    }
+
+    boolean hasPeerCa() {
+        return !peerCaKeyFile.toString().isEmpty();
     }
 
     private static List<MemberUrl> urls(String[] values) throws EndpointException {

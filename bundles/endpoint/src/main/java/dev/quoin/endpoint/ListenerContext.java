@@ -10,6 +10,7 @@ import dev.quoin.endpoint.http.PathTable;
  * The state that survives when the listeners are reopened.
  *
  * @param peers the gate that incoming peer connections pass
+ * @param protection the rules of {@code --peer-ca-key-file}, which outgoing connections share
  * @param sockets keeps the sockets listening while this bundle is replaced
  * @param budget the budget that connections are charged to
  */
@@ -18,5 +19,6 @@ record ListenerContext(
         ServiceTable services,
         Metering metering,
         Gate peers,
+        PeerProtection protection,
         KeptSockets sockets,
         MemoryBudget budget) {}

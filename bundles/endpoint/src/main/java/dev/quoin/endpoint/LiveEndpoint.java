@@ -63,6 +63,7 @@ final class LiveEndpoint implements AutoCloseable {
      */
     LiveEndpoint(
             Gate peers,
+            PeerProtection protection,
             Metering metering,
             Runnable leadershipTransfer,
             ReadinessGate clients,
@@ -75,7 +76,7 @@ final class LiveEndpoint implements AutoCloseable {
         this.metering = metering;
         this.services = new ServiceTable(clients, metering::register);
         this.paths = new PathTable(clients);
-        this.context = new ListenerContext(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
+        this.context = new ListenerContext(paths, services, metering, peers, protection, sockets, MemoryBudget.PROCESS);
     }
 
     /**

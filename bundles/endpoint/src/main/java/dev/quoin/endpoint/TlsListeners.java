@@ -1,6 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.endpoint.PeerTls.Mode;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.tls.AutoTls;
 import dev.quoin.endpoint.tls.CipherSuites;
@@ -23,13 +24,18 @@ final class TlsListeners {
     private static final Logger LOG = LoggerFactory.getLogger(TlsListeners.class);
 
     private static final List<String> HTTP = List.of("h2", "http/1.1");
+    private static final List<String> HTTP_1 = List.of("http/1.1");
 
     private final @Nullable ReloadingTls client;
     private final @Nullable ReloadingTls clientHttp;
     private final @Nullable ReloadingTls metrics;
     private final @Nullable ReloadingTls peer;
 
-    private TlsListeners(EndpointSettings settings, TlsFiles clientFiles, TlsFiles peerFiles) throws TlsFilesException {
+    /** Null without {@code --peer-ca-key-file}. */
+    private final @Nullable PeerProtection protection;
+
+    private TlsListeners(EndpointSettings settings, TlsFiles clientFiles, TlsFiles peerFiles, PeerProtection shared)
+            throws TlsFilesException {
         boolean split = !settings.clientHttp().isEmpty();
         // etcd compares a certificate with the source address on the peer and metrics listeners, not on those for
         // clients.
@@ -37,10 +43,15 @@ final class TlsListeners {
         client = open(anyOrigin, settings.client(), split ? List.of("h2") : HTTP);
         clientHttp = open(anyOrigin, settings.clientHttp(), HTTP);
         metrics = open(clientFiles, settings.metrics(), HTTP);
-        peer = open(peerFiles, settings.peer(), List.of("http/1.1"));
+        protection = settings.hasPeerCa() ? shared : null;
+        peer = settings.hasPeerCa()
+                ? ReloadingTls.open(peerFiles, shared.credentials(), HTTP_1)
+                : open(peerFiles, settings.peer(), HTTP_1);
     }
 
-    static TlsListeners open(EndpointSettings settings) throws EndpointException {
+    static TlsListeners open(EndpointSettings settings, PeerProtection protection) throws EndpointException {
+        requireOneSourceOfPeerTls(settings);
+        protection.configure(settings);
         List<MemberUrl> clients = clientUrls(settings);
         try {
             // Checked even if no URL is secure, as in etcd.
@@ -50,14 +61,30 @@ final class TlsListeners {
             checkNames(settings.peerTls());
             requireCertificate(clients, client, "--cert-file, --key-file", "client");
             requireCertificate(settings.metrics(), client, "--cert-file, --key-file", "metrics");
-            requireCertificate(settings.peer(), peer, "--peer-cert-file, --peer-key-file", "peer");
             warnOfPlainUrls(clients, client, "client", "--client-cert-auth");
-            warnOfPlainUrls(settings.peer(), peer, "peer", "--peer-client-cert-auth");
+            if (!settings.hasPeerCa()) {
+                requireCertificate(settings.peer(), peer, "--peer-cert-file, --peer-key-file", "peer");
+                warnOfPlainUrls(settings.peer(), peer, "peer", "--peer-client-cert-auth");
+            }
             peer.checkKeyPair();
             settings.dialTls().checkKeyPair();
-            return new TlsListeners(settings, client, peer);
+            return new TlsListeners(settings, client, peer, protection);
         } catch (TlsFilesException e) {
             throw new EndpointException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** A container applies its first configuration even if the check of the settings has found an error in it. */
+    private static void requireOneSourceOfPeerTls(EndpointSettings settings) throws EndpointException {
+        TlsFiles peer = settings.peerTls();
+        boolean other = !peer.absent()
+                || !settings.dialTls().absent()
+                || settings.peerAutoTls()
+                || !peer.trusted().toString().isEmpty()
+                || !peer.equals(peer.withAnyName());
+        if (settings.hasPeerCa() && other) {
+            throw new EndpointException("--peer-ca-key-file supplies the peer certificate and the only trusted CAs;"
+                    + " remove the other peer certificates, CAs and allowed names, and --peer-auto-tls");
         }
     }
 
@@ -107,7 +134,12 @@ final class TlsListeners {
 
     @Nullable
     TlsAdmission peer(MemberUrl url, EventLoops loops) {
-        return admission(url, peer, loops, "peer");
+        PeerProtection rules = protection;
+        if (rules == null || peer == null) {
+            return admission(url, peer, loops, "peer");
+        }
+        return new TlsAdmission(
+                peer, loops.lookups(), "peer", () -> !url.secure() && rules.mode() == Mode.PREFERRED, rules::supervise);
     }
 
     private static @Nullable TlsAdmission admission(

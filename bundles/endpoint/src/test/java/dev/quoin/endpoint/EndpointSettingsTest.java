@@ -59,6 +59,7 @@ final class EndpointSettingsTest {
                                 new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register),
                                 metering,
                                 new Gate(),
+                                new PeerProtection(),
                                 new KeptSockets(),
                                 MemoryBudget.PROCESS)))
                 .isInstanceOf(EndpointException.class)

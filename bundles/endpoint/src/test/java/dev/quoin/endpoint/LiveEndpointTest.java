@@ -51,6 +51,7 @@ final class LiveEndpointTest {
     private LiveEndpoint open(KeptSockets sockets) {
         return new LiveEndpoint(
                 new Gate(),
+                new PeerProtection(),
                 new Metering(),
                 () -> leadershipTransfer.get().run(),
                 new ReadinessGate(() -> null, () -> null),

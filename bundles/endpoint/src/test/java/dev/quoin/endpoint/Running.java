@@ -25,6 +25,7 @@ final class Running implements AutoCloseable {
     final PathTable paths = new PathTable(gate);
     final Metering metering = new Metering();
     final ServiceTable services = new ServiceTable(gate, metering::register);
+    final PeerProtection protection = new PeerProtection();
     private final RecordingMeters meters = new RecordingMeters();
     private final Endpoint endpoint;
 
@@ -37,7 +38,7 @@ final class Running implements AutoCloseable {
         budget = new MemoryBudget(budgetBytes);
         endpoint = Endpoint.open(
                 EndpointSettings.read(config(flags)),
-                new ListenerContext(paths, services, metering, new Gate(), new KeptSockets(), budget));
+                new ListenerContext(paths, services, metering, new Gate(), protection, new KeptSockets(), budget));
     }
 
     Running metered() {
@@ -72,6 +73,7 @@ final class Running implements AutoCloseable {
     @Override
     public void close() {
         endpoint.close();
+        protection.close();
     }
 
     static EndpointConfig config(Map<String, Object> flags) {

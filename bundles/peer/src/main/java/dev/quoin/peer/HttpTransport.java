@@ -13,6 +13,7 @@ import dev.quoin.peer.wire.Outgoing;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,13 +30,15 @@ final class HttpTransport implements PeerTransport {
     private final PeerTable table = new PeerTable();
     private final SnapshotReceiver.IncomingTransfers snapshots;
     private final MessageReceiver messages;
-    private boolean closed;
+    private final List<MemberUrl> ownUrls;
+    private volatile boolean closed;
 
     HttpTransport(LocalPeer local, PeerReceiver receiver, TransportContext context, RaftHandler handler) {
         this.local = local;
         this.receiver = receiver;
         this.context = context;
         this.handler = handler;
+        this.ownUrls = urls(local.memberId(), local.peerUrls());
         this.snapshots = new SnapshotReceiver.IncomingTransfers(
                 context.loops().transfers(), context.clock(), context.meters(), sender -> {
                     RemotePeer peer = table.find(sender);
@@ -160,6 +163,21 @@ final class HttpTransport implements PeerTransport {
     public boolean isReachedBy(long id) {
         RemotePeer peer = table.find(id);
         return peer != null && peer.readsOurStream();
+    }
+
+    List<MemberUrl> ownUrls() {
+        return ownUrls;
+    }
+
+    /** A URL of each member that may need plain text, in either direction. Empty if this transport is closed. */
+    Optional<List<MemberUrl>> plainMembers() {
+        boolean ownUrlsSecure = ownUrls.stream().allMatch(MemberUrl::secure);
+        List<MemberUrl> plain = table.peers().values().stream()
+                .filter(peer -> peer.mayNeedPlainText(ownUrlsSecure))
+                .map(RemotePeer::url)
+                .toList();
+        // Checked last, because closing empties the table.
+        return closed ? Optional.empty() : Optional.of(plain);
     }
 
     /** How many streams a member reads from this one: 0 to 2. */

@@ -14,30 +14,26 @@ import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.InjectedDelays;
 import dev.quoin.peer.http.PeerLoops;
 import dev.quoin.peer.http.PooledRequests;
-import java.util.concurrent.CountDownLatch;
+import dev.quoin.peer.http.TlsSource;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens transports that share one set of threads, which start on first use. Thread-safe.
- *
- * <p>The first TLS connections wait up to 10 s for {@code PeerTls}, because a container may start the bundle
- * {@code endpoint} later.
- */
+/** Opens transports that share one set of threads, which start on first use. Thread-safe. */
 final class HttpTransports implements PeerTransports, AutoCloseable {
-    /** In a container the member may start before the endpoint, which provides TLS. */
-    private static final int FIRST_TLS_SECONDS_MAX = 10;
+    private static final int REPORT_MILLIS = 500;
 
-    private final CountDownLatch firstTls = new CountDownLatch(1);
+    private final TlsSource tls = new TlsSource();
     private final Clock clock;
     private final Gate gate;
     private final RaftHandler handler;
     private final PooledRequests requests = new PooledRequests(() -> dialers().requests());
     private final InjectedDelays delays = new InjectedDelays();
-    private volatile @Nullable PeerTls tls;
+    private volatile boolean serving;
     private final RelayedMeters meters = new RelayedMeters();
     private @Nullable Dialers dialers;
     private @Nullable HttpTransport open;
+    private @Nullable Future<?> reports;
     private boolean closed;
 
     /** Each has its own threads, so that the lookups and TLS handshakes of a burst of requests delay no Raft message. */
@@ -55,22 +51,32 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     }
 
     void secure(@Nullable PeerTls next) {
-        tls = next;
-        firstTls.countDown();
-    }
-
-    private @Nullable PeerTls awaitTls() {
-        try {
-            return firstTls.await(FIRST_TLS_SECONDS_MAX, TimeUnit.SECONDS) ? tls : null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return null;
-        }
+        tls.set(next);
     }
 
     @Nullable
     PeerTls security() {
-        return tls;
+        return tls.current();
+    }
+
+    void expectKeyFile(boolean expected) {
+        tls.expectKeyFile(expected);
+    }
+
+    /** Says whether the member serves. Only then does the open transport know all members. */
+    void serving(boolean now) {
+        serving = now;
+    }
+
+    /** Tells the provider of TLS what only the transport knows. */
+    private void report(HttpTransport transport) {
+        PeerTls current = tls.current();
+        if (current != null) {
+            current.advertise(transport.ownUrls());
+            if (serving) {
+                transport.plainMembers().ifPresent(current::reportPlainMembers);
+            }
+        }
     }
 
     InjectedDelays delays() {
@@ -91,6 +97,12 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         TransportContext context = new TransportContext(through.loops(), through, requests, clock, meters);
         HttpTransport transport = new HttpTransport(local, receiver, context, handler);
         open = transport;
+        if (reports != null) {
+            reports.cancel(false);
+        }
+        reports = through.loops()
+                .loops()
+                .scheduleWithFixedDelay(() -> report(transport), 0, REPORT_MILLIS, TimeUnit.MILLISECONDS);
         return transport;
     }
 
@@ -102,7 +114,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     /** Ends all connections and threads. */
     @Override
     public void close() {
-        firstTls.countDown();
+        tls.set(null);
         requests.close();
         Dialers ending;
         synchronized (this) {
@@ -132,6 +144,6 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     }
 
     private Dialer dialer(PeerLoops loops) {
-        return new Dialer(loops, this::awaitTls, gate, new ProxyRules(System.getenv()), delays);
+        return new Dialer(loops, tls, gate, new ProxyRules(System.getenv()), delays);
     }
 }

@@ -130,7 +130,7 @@ final class MessageReceiver {
             ErrorResponses.respond(responder, 412, both, "to field mismatch");
             return;
         }
-        peer.attach(type, responder.stream(200, both));
+        peer.attach(type, responder.stream(200, both), !request.commonName().isEmpty());
     }
 
     /** Handles {@code POST /raft/snapshot}. */

@@ -14,11 +14,15 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.api.server.Ready;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.common.netty.Gate;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
@@ -26,6 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Registers {@link HttpTransports} and its HTTP handler as services. */
 @Component(
+        configurationPid = "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE,
         service = {PeerTransports.class, HttpHandler.class},
         property = {HttpHandler.PATHS + "=/raft", HttpHandler.PATHS + "=/raft/", HttpHandler.LISTENERS + "=peer"})
 public final class PeerComponent implements PeerTransports, StreamingHttpHandler {
@@ -35,6 +40,16 @@ public final class PeerComponent implements PeerTransports, StreamingHttpHandler
     @Activate
     public PeerComponent(@Reference Clock clock) {
         transports = new HttpTransports(clock, gate);
+    }
+
+    /** The listeners' settings, of which the transport must know one even while their bundle is stopped. */
+    @Activate
+    @Modified
+    void configure(Map<String, Object> settings) {
+        // A configuration that is withdrawn, as after an error in it, does not turn the protection off.
+        if (settings.containsKey("service.pid")) {
+            transports.expectKeyFile(settings.get("peer-ca-key-file") instanceof String file && !file.isEmpty());
+        }
     }
 
     @Deactivate
@@ -81,6 +96,15 @@ public final class PeerComponent implements PeerTransports, StreamingHttpHandler
         if (transports.security() == tls) {
             transports.secure(null);
         }
+    }
+
+    @Reference(service = Ready.class, cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindReady(Map<String, Object> properties) {
+        transports.serving(true);
+    }
+
+    void unbindReady(Map<String, Object> properties) {
+        transports.serving(false);
     }
 
     @Reference(

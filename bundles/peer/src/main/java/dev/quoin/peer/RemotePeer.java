@@ -52,6 +52,7 @@ final class RemotePeer {
     private final List<StreamReader> readers;
     private final Prober prober;
     private final ScheduledFuture<?> heartbeats;
+    private volatile boolean readsWithCertificate;
     private volatile long complainedAt = System.nanoTime() - COMPLAINT_NANOS;
 
     RemotePeer(TransportContext context, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
@@ -121,8 +122,15 @@ final class RemotePeer {
         snapshots.send(message, data, cargo);
     }
 
-    /** Writes the stream of this type to {@code body} from now on. */
-    void attach(StreamType type, HttpBody body) {
+    /**
+     * Writes the stream of this type to {@code body} from now on.
+     *
+     * @param certified whether the request came with a verified certificate
+     */
+    void attach(StreamType type, HttpBody body, boolean certified) {
+        if (type == StreamType.MESSAGE) {
+            readsWithCertificate = certified;
+        }
         (type == StreamType.MSG_APP_V2 ? entries : others).attach(body);
     }
 
@@ -137,6 +145,20 @@ final class RemotePeer {
 
     boolean readsOurStream() {
         return others.isAttached();
+    }
+
+    MemberUrl url() {
+        return picker.pick();
+    }
+
+    /**
+     * Whether refusing plain text could cut this member off. Each direction has TLS if its URLs demand that, or if a stream
+     * now runs over TLS. One direction proves nothing about the other: etcd serves TLS, and yet dials {@code http} URLs without it.
+     */
+    boolean mayNeedPlainText(boolean ownUrlsSecure) {
+        boolean outgoing = picker.allSecure() || readers.stream().anyMatch(StreamReader::readsOverTls);
+        boolean incoming = ownUrlsSecure || (readsOurStream() && readsWithCertificate);
+        return !outgoing || !incoming;
     }
 
     long activeSince() {

@@ -14,13 +14,16 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /** The real listener for other members, on the loopback, for tests of what it serves. */
 public final class PeerPort implements AutoCloseable {
     private final Endpoint endpoint;
     private final Gate gate;
+    private final OutgoingTls tls;
 
-    private PeerPort(Endpoint endpoint, Gate gate) {
+    private PeerPort(Endpoint endpoint, Gate gate, OutgoingTls tls) {
+        this.tls = tls;
         this.endpoint = endpoint;
         this.gate = gate;
     }
@@ -32,13 +35,22 @@ public final class PeerPort implements AutoCloseable {
         Metering metering = new Metering();
         try {
             Gate gate = new Gate();
+            OutgoingTls tls = new OutgoingTls();
+            tls.configure(config(flags));
             ServiceTable services = new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register);
             return new PeerPort(
                     Endpoint.open(
                             EndpointSettings.read(config(flags)),
                             new ListenerContext(
-                                    paths, services, metering, gate, new KeptSockets(), MemoryBudget.PROCESS)),
-                    gate);
+                                    paths,
+                                    services,
+                                    metering,
+                                    gate,
+                                    tls.protection(),
+                                    new KeptSockets(),
+                                    MemoryBudget.PROCESS)),
+                    gate,
+                    tls);
         } catch (EndpointException e) {
             throw new IllegalStateException(e);
         }
@@ -60,6 +72,12 @@ public final class PeerPort implements AutoCloseable {
     @Override
     public void close() {
         endpoint.close();
+        tls.protection().close();
+    }
+
+    /** TLS towards other members, which shares its state with this listener. */
+    public PeerTls outgoing() {
+        return tls;
     }
 
     /** TLS towards other members by the same flags. */
@@ -67,6 +85,17 @@ public final class PeerPort implements AutoCloseable {
         OutgoingTls tls = new OutgoingTls();
         tls.configure(config(flags));
         return tls;
+    }
+
+    /** The same TLS, but {@code beforeEngine} gets the port before each engine is made. */
+    public static PeerTls observed(PeerTls tls, IntConsumer beforeEngine) {
+        return (PeerTls) Proxy.newProxyInstance(
+                PeerTls.class.getClassLoader(), new Class<?>[] {PeerTls.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("engine")) {
+                        beforeEngine.accept((Integer) arguments[1]);
+                    }
+                    return method.invoke(tls, arguments);
+                });
     }
 
     private static EndpointConfig config(Map<String, Object> flags) {

@@ -9,6 +9,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.endpoint.PeerPort;
 import dev.quoin.peer.wire.MessageCodec;
 import java.nio.file.Path;
 import java.util.List;
@@ -108,7 +109,7 @@ final class FullQueuesTest {
     void withoutAStreamFourRequestsAreUnderWayAnd64WaitAndARepeatedAppendCountsOnce() {
         // Connections that never come about, instead of answers: those are waited for a limited time only.
         CompletableFuture<SSLEngine> never = new CompletableFuture<>();
-        one.transports.secure((host, port) -> never.join());
+        one.transports.secure(PeerPort.observed(PeerPort.tls(Map.of()), port -> never.join()));
         one.transport().putPeer(2, List.of("https://127.0.0.1:1"));
         try {
             one.transport().send(List.of(BEAT, BEAT, BEAT, BEAT, append(1), BEAT, append(1), append(1)));

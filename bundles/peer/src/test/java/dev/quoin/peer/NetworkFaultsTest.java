@@ -8,6 +8,7 @@ import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.endpoint.PeerPort;
 import dev.quoin.itests.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +62,11 @@ final class NetworkFaultsTest {
         PeerTls tls = Objects.requireNonNull(one.transports.security());
         try (TestMember three = new TestMember(3, Path.of("unused"))) {
             String blocked = three.url().replace("http:", "https:");
-            one.transports.secure((host, port) -> blocked.endsWith(":" + port) ? never.join() : tls.engine(host, port));
+            one.transports.secure(PeerPort.observed(tls, port -> {
+                if (blocked.endsWith(":" + port)) {
+                    never.join();
+                }
+            }));
             List<CompletableFuture<PeerResponse>> burst = probes(blocked, 1_000);
             connect();
             assertThat(burst).noneMatch(CompletableFuture::isDone);

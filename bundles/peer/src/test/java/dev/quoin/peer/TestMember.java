@@ -46,9 +46,9 @@ final class TestMember implements AutoCloseable {
         this.scheme = flags.containsKey("peer-auto-tls") ? "https" : "http";
         Map<String, Object> all = new HashMap<>(flags);
         all.putIfAbsent("listen-peer-urls", scheme + "://127.0.0.1:0");
-        transports.secure(PeerPort.tls(all));
         this.listen = String.valueOf(all.get("listen-peer-urls"));
         this.port = PeerPort.open(transports.handler(), all);
+        transports.secure(port.outgoing());
         this.transport = open();
     }
 

@@ -130,6 +130,9 @@ final class EffectiveSettings implements SettingsCheck {
         }
         if (accepted) {
             Map<String, Object> values = new TreeMap<>(checked.values());
+            if (pid.equals(Schema.ENDPOINT)) {
+                PeerCaDirectory.prepare(values, written.getOrDefault(Schema.MEMBER, store.read(Schema.MEMBER)));
+            }
             if (!errors.isEmpty()) {
                 values.put(KNOWN_ERRORS, errors.toArray(String[]::new));
             }

@@ -75,7 +75,11 @@ final class Rules {
         check("listen-peer-urls|peer-(client-cert-auth|crl-file|cert-allowed-.*)", protections::peers);
         unprotected = violations.size() > before;
         check("listen-client-.*|cert-file|key-file", () -> certificate("", "client", "client-http"));
-        check("listen-peer-urls|peer-cert-file|peer-key-file", () -> certificate("peer-", "peer"));
+        if (settings.hasPeerCa()) {
+            check("peer-.*", constraints::peerCaKeyFile);
+        } else {
+            check("listen-peer-urls|peer-cert-file|peer-key-file", () -> certificate("peer-", "peer"));
+        }
         for (String key : settings.explicit()) {
             if (key.endsWith("-file")) {
                 check(key, () -> readable(settings.text(key)));

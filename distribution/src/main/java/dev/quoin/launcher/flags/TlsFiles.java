@@ -1,9 +1,11 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
+import dev.quoin.settings.flags.Constraints;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +39,10 @@ final class TlsFiles {
     }
 
     void check() throws Refusal {
+        if (peers && settings.hasPeerCa()) {
+            checkPeerCa();
+            return;
+        }
         String cert = settings.text(prefix + "cert-file");
         String key = settings.text(prefix + "key-file");
         boolean given = !cert.isEmpty() || !key.isEmpty();
@@ -54,6 +60,17 @@ final class TlsFiles {
         }
         if (given && peers) {
             checkNames();
+        }
+    }
+
+    private void checkPeerCa() throws Refusal {
+        if (ProxyMode.isProxy(settings)) {
+            throw refusal("--peer-ca-key-file is for members; give a proxy a certificate from 'quoin peer-ca issue'");
+        }
+        try {
+            new Constraints(settings).peerCaKeyFile();
+        } catch (FlagValueException e) {
+            throw refusal(String.valueOf(e.getMessage()));
         }
     }
 

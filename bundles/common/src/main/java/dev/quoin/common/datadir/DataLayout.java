@@ -17,6 +17,9 @@ public final class DataLayout {
     /** The file below {@code --data-dir} by which an operator has a member of {@code --members} continue alone. */
     public static final String FORCE_REQUEST = "force-new-cluster";
 
+    /** The empty file below {@code --data-dir} with which a member that has a {@code --peer-ca-key-file} refuses plain text. */
+    public static final String PEER_TLS_ONLY = "quoin.peer-tls-only";
+
     /** The directory of the log below {@link #MEMBER}, unless there is a {@code --wal-dir}. */
     public static final String WAL = "wal";
 

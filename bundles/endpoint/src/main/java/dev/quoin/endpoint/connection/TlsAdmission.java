@@ -4,6 +4,7 @@ import dev.quoin.endpoint.tls.ClientCertificates;
 import dev.quoin.endpoint.tls.ReloadingTls;
 import dev.quoin.endpoint.tls.RemoteAddress;
 import dev.quoin.gocompat.pem.TlsAlerts;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -17,9 +18,11 @@ import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -32,24 +35,39 @@ import org.slf4j.spi.LoggingEventBuilder;
  *
  * @param lookups runs the DNS lookups that checking a certificate may need; may reject them
  * @param listener {@code client}, {@code metrics} or {@code peer}
- * @param optional whether the port also serves plain text
+ * @param plainText whether the port now also serves plain text
+ * @param supervisor may end a connection at any time, as {@link dev.quoin.api.endpoint.PeerTls#supervise} does; null for none
  */
-public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, boolean optional) {
+public record TlsAdmission(
+        ReloadingTls tls,
+        Executor lookups,
+        String listener,
+        BooleanSupplier plainText,
+        @Nullable Supervisor supervisor) {
     private static final Logger LOG = LoggerFactory.getLogger(TlsAdmission.class);
     private static final int LOOKUP_SECONDS_MAX = 20;
 
+    public interface Supervisor {
+        void supervise(@Nullable SSLSession session, CompletableFuture<Void> end);
+    }
+
     public TlsAdmission(ReloadingTls tls, Executor lookups, String listener) {
-        this(tls, lookups, listener, false);
+        this(tls, lookups, listener, () -> false, null);
     }
 
     /** A copy that also accepts plain text, for a port that is listed with both {@code http} and {@code https}. */
     public TlsAdmission orPlainText() {
-        return new TlsAdmission(tls, lookups, listener, true);
+        return new TlsAdmission(tls, lookups, listener, () -> true, supervisor);
     }
 
-    /** The first handler of a connection; {@code plainText} runs if the connection turns out to have no TLS. */
-    ChannelHandler firstHandler(ChannelHandlerContext ctx, Runnable plainText) {
-        if (!optional) {
+    /** Whether the port now also serves plain text. */
+    public boolean optional() {
+        return plainText.getAsBoolean();
+    }
+
+    /** The first handler of a connection; {@code admitPlain} runs if the connection turns out to have no TLS. */
+    ChannelHandler firstHandler(ChannelHandlerContext ctx, Runnable admitPlain) {
+        if (!optional()) {
             return newHandler(ctx);
         }
         return new OptionalSslHandler(tls.context()) {
@@ -60,10 +78,26 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
 
             @Override
             protected @Nullable ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-                plainText.run();
+                if (supervise(context.channel(), null)) {
+                    admitPlain.run();
+                }
                 return null;
             }
         };
+    }
+
+    /** Returns false if the supervisor has closed the connection at once. */
+    private boolean supervise(Channel channel, @Nullable SSLSession session) {
+        if (supervisor == null) {
+            return true;
+        }
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        channel.closeFuture().addListener(closed -> end.complete(null));
+        // The first handler's context bypasses those that would wait for a response to end.
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        var unused = end.thenRun(first::close);
+        supervisor.supervise(session, end);
+        return !end.isDone();
     }
 
     private SslHandler newHandler(ChannelHandlerContext ctx) {
@@ -84,6 +118,9 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
     /** Checks the client's certificate. {@code verdict} gets the reason for a refusal, or null, on the event loop. */
     void judge(
             ChannelHandlerContext ctx, SSLSession session, ListenerMeters meters, Consumer<@Nullable String> verdict) {
+        if (!supervise(ctx.channel(), session)) {
+            return;
+        }
         ClientCertificates clients = tls.clients();
         SocketAddress remote = ctx.channel().remoteAddress();
         String refusal = clients.refusal(session);
@@ -122,7 +159,10 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
             log(LOG.atDebug(), ctx, "too many connections");
         } else if (failure instanceof NotSslRecordException) {
             // Netty's message holds the bytes that came instead, which may be a password.
-            logRejection(ctx, "tls: first record does not look like a TLS handshake");
+            logRejection(
+                    ctx,
+                    "tls: first record does not look like a TLS handshake"
+                            + (supervisor == null ? "" : "; if this is a member, give it the --peer-ca-key-file"));
         } else {
             logRejection(
                     ctx, failure.getMessage() == null ? failure.toString() : TlsAlerts.reworded(failure.getMessage()));

@@ -26,6 +26,14 @@ class CertificateTrust extends X509ExtendedTrustManager {
         return new CertificateTrust(roots, files);
     }
 
+    /** Returns a copy that accepts a server's certificate for any host. */
+    CertificateTrust forAnyHost() {
+        return new Resumable(roots, files) {
+            @Override
+            void checkHost(X509Certificate leaf, String host) {}
+        };
+    }
+
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
         verify(chain, ChainVerifier.CLIENT_AUTH);
@@ -45,11 +53,14 @@ class CertificateTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         verify(chain, ChainVerifier.SERVER_AUTH);
-        String host = String.valueOf(engine.getPeerHost());
-        if (!CertificateNames.covers(chain[0], host)) {
-            throw new CertificateException(CertificateNames.mismatch(chain[0], host));
-        }
+        checkHost(chain[0], String.valueOf(engine.getPeerHost()));
         checkAllowedNames(chain[0]);
+    }
+
+    void checkHost(X509Certificate leaf, String host) throws CertificateException {
+        if (!CertificateNames.covers(leaf, host)) {
+            throw new CertificateException(CertificateNames.mismatch(leaf, host));
+        }
     }
 
     @Override
@@ -88,7 +99,7 @@ class CertificateTrust extends X509ExtendedTrustManager {
      * Also verifies a resumed session: some JDKs accept the session tickets of every listener of the process, and those from
      * before a CA was removed. Netty does that in its handler, and refuses sockets with such a trust manager.
      */
-    static final class Resumable extends CertificateTrust implements ResumableX509ExtendedTrustManager {
+    static class Resumable extends CertificateTrust implements ResumableX509ExtendedTrustManager {
         Resumable(List<X509Certificate> roots, TlsFiles files) {
             super(roots, files);
         }

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.x509.PeerCa;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -28,6 +29,14 @@ final class Identity extends X509ExtendedKeyManager {
     private Identity(List<X509Certificate> chain, PrivateKey key) {
         this.chain = chain;
         this.key = key;
+    }
+
+    static Identity of(PeerCa.Issued issued) {
+        return new Identity(issued.chain(), issued.key());
+    }
+
+    List<X509Certificate> chain() {
+        return chain;
     }
 
     /** Reads both files, and refuses a key that does not belong to the first certificate. */

@@ -1,6 +1,5 @@
 package dev.quoin.endpoint.tls;
 
-import dev.quoin.api.endpoint.PeerTls;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -9,7 +8,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /** The TLS of connections to other members. Thread-safe. */
-public final class MemberTls implements PeerTls {
+public final class MemberTls {
     private final TlsContexts contexts;
 
     /**
@@ -29,7 +28,24 @@ public final class MemberTls implements PeerTls {
         });
     }
 
-    @Override
+    /**
+     * Presents the certificate that the member has issued for itself. Host names are not checked, because whoever has the
+     * file can certify any.
+     *
+     * @param options the versions and cipher suites
+     */
+    public MemberTls(TlsFiles options, PeerCredentials own) throws TlsFilesException {
+        contexts = new TlsContexts(
+                options,
+                () -> own.current().client(),
+                () -> own.current().roots(),
+                (identity, trust) -> SslContextBuilder.forClient()
+                        .endpointIdentificationAlgorithm("")
+                        .keyManager(identity)
+                        .trustManager(trust.forAnyHost()));
+    }
+
+    /** Creates a client-mode engine for one connection. */
     public SSLEngine engine(String host, int port) {
         return contexts.current().newEngine(UnpooledByteBufAllocator.DEFAULT, host, port);
     }

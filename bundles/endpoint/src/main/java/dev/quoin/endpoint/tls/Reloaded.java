@@ -25,10 +25,21 @@ final class Reloaded<T> {
 
     private final List<Path> files;
     private final Loader<T> loader;
+    private final boolean logs;
     private volatile T loaded;
     private volatile List<String> stamps;
 
     Reloaded(List<Path> files, Loader<T> loader) throws TlsFilesException {
+        this(files, loader, true);
+    }
+
+    /** For a second reader of files whose changes are logged already. */
+    static <T> Reloaded<T> silent(List<Path> files, Loader<T> loader) throws TlsFilesException {
+        return new Reloaded<>(files, loader, false);
+    }
+
+    private Reloaded(List<Path> files, Loader<T> loader, boolean logs) throws TlsFilesException {
+        this.logs = logs;
         this.files = files;
         this.loader = loader;
         this.stamps = stamps();
@@ -49,9 +60,9 @@ final class Reloaded<T> {
         }
         try {
             loaded = loader.load(false);
-            LOG.atInfo().addKeyValue("files", files).log("reloaded TLS files");
+            (logs ? LOG.atInfo() : LOG.atDebug()).addKeyValue("files", files).log("reloaded TLS files");
         } catch (TlsFilesException e) {
-            LOG.atWarn()
+            (logs ? LOG.atWarn() : LOG.atDebug())
                     .addKeyValue("files", files)
                     .addKeyValue("error", e.getMessage())
                     .log(FAILED);

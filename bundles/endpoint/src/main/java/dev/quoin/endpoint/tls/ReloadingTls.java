@@ -35,9 +35,31 @@ public final class ReloadingTls {
      * @param protocols what is offered by ALPN, the preferred first
      */
     public static ReloadingTls open(TlsFiles files, List<String> protocols) throws TlsFilesException {
-        ApplicationProtocolConfig alpn = new ApplicationProtocolConfig(
+        return open(files, alpn(protocols), UnaryOperator.identity());
+    }
+
+    /**
+     * Presents the certificate that the member has issued for itself, and demands one from the same CAs. Source addresses are
+     * not checked, because whoever has the file can certify any.
+     *
+     * @param options the versions, the cipher suites and the revocation list
+     */
+    public static ReloadingTls open(TlsFiles options, PeerCredentials own, List<String> protocols)
+            throws TlsFilesException {
+        TlsContexts contexts = new TlsContexts(
+                options,
+                () -> own.current().server(),
+                () -> own.current().roots(),
+                (identity, trust) -> SslContextBuilder.forServer(Objects.requireNonNull(identity))
+                        .trustManager(trust)
+                        .clientAuth(ClientAuth.REQUIRE)
+                        .applicationProtocolConfig(alpn(protocols)));
+        return new ReloadingTls(contexts, new ClientCertificates(options.withAnyOrigin(true)), true);
+    }
+
+    private static ApplicationProtocolConfig alpn(List<String> protocols) {
+        return new ApplicationProtocolConfig(
                 Protocol.ALPN, SelectorFailureBehavior.NO_ADVERTISE, SelectedListenerFailureBehavior.ACCEPT, protocols);
-        return open(files, alpn, UnaryOperator.identity());
     }
 
     /** Reads the files for sockets, and for engines without Netty's handler. The caller must {@link #verify} each session. */

@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,8 +27,8 @@ final class TlsContexts {
 
     private final TlsFiles files;
     private final BiFunction<@Nullable Identity, CertificateTrust, SslContextBuilder> side;
-    private final @Nullable Reloaded<Identity> identity;
-    private final Reloaded<List<X509Certificate>> roots;
+    private final @Nullable Supplier<Identity> identity;
+    private final Supplier<List<X509Certificate>> roots;
     private volatile Built built;
 
     /**
@@ -43,21 +44,38 @@ final class TlsContexts {
         this.side = side;
         this.identity = files.absent()
                 ? null
-                : new Reloaded<>(
+                : new Reloaded<Identity>(
                         List.of(files.certificate(), files.key()),
-                        first -> Identity.read(files.certificate(), files.key()));
+                        first -> Identity.read(files.certificate(), files.key()))::current;
         this.roots = files.trustsJvmAuthorities()
-                ? new Reloaded<>(List.of(), first -> verifies ? jvmAuthorities() : List.of())
-                : new Reloaded<>(List.of(files.trusted()), first -> authorities(files.trusted(), first));
-        this.built = build(identity == null ? null : identity.current(), roots.current());
+                ? new Reloaded<List<X509Certificate>>(List.of(), first -> verifies ? jvmAuthorities() : List.of())
+                        ::current
+                : new Reloaded<List<X509Certificate>>(
+                        List.of(files.trusted()), first -> authorities(files.trusted(), first))::current;
+        this.built = build(identity == null ? null : identity.get(), roots.get());
+        ProviderLog.once();
+    }
+
+    /** Takes the certificate and the CAs from suppliers, which return the same objects until those change. */
+    TlsContexts(
+            TlsFiles options,
+            Supplier<Identity> identity,
+            Supplier<List<X509Certificate>> roots,
+            BiFunction<@Nullable Identity, CertificateTrust, SslContextBuilder> side)
+            throws TlsFilesException {
+        this.files = options;
+        this.side = side;
+        this.identity = identity;
+        this.roots = roots;
+        this.built = build(identity.get(), roots.get());
         ProviderLog.once();
     }
 
     /** The context for the next connection. A new context resumes none of the client sessions of the one before. */
     @SuppressWarnings("ReferenceEquality") // a reload makes a new object
     SslContext current() {
-        Identity own = identity == null ? null : identity.current();
-        List<X509Certificate> trusted = roots.current();
+        Identity own = identity == null ? null : identity.get();
+        List<X509Certificate> trusted = roots.get();
         Built known = built;
         if (known.identity != own || known.roots != trusted) {
             try {
@@ -73,7 +91,7 @@ final class TlsContexts {
 
     /** Verifies certificates with the current CAs. */
     CertificateTrust trust() {
-        return new CertificateTrust(roots.current(), files);
+        return new CertificateTrust(roots.get(), files);
     }
 
     private Built build(@Nullable Identity own, List<X509Certificate> trusted) throws TlsFilesException {

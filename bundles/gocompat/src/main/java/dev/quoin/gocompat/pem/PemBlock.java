@@ -1,6 +1,9 @@
 package dev.quoin.gocompat.pem;
 
 import java.nio.charset.StandardCharsets;
+import java.security.PrivateKey;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -16,6 +19,25 @@ public record PemBlock(String label, String base64) {
                 .results()
                 .map(block -> new PemBlock(block.group(1), block.group(2)))
                 .toList();
+    }
+
+    /** The PEM text of a private key, in PKCS #8. */
+    public static String text(PrivateKey key) {
+        return text("PRIVATE KEY", key.getEncoded());
+    }
+
+    /** The PEM text of certificates. */
+    public static String text(List<X509Certificate> certificates) throws CertificateEncodingException {
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate certificate : certificates) {
+            text.append(text("CERTIFICATE", certificate.getEncoded()));
+        }
+        return text.toString();
+    }
+
+    private static String text(String label, byte[] content) {
+        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
     }
 
     /** Throws {@link IllegalArgumentException} if the base64 is malformed. */

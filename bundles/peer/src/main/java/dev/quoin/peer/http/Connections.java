@@ -69,7 +69,7 @@ public final class Connections implements AutoCloseable {
 
     private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         synchronized (this) {
-            if (url.secure() && handshakes >= handshakeLimit.get()) {
+            if (dialer.triesTls(url) && handshakes >= handshakeLimit.get()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();
                 waiting.add(turn);
                 return turn.thenCompose(granted -> send(request, timeoutMillis, bodyBytesMax));

@@ -17,6 +17,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -30,13 +31,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens HTTP/1.1 connections. Resolves names and reads certificates off the event loops, and tries each address of a
- * host in order.
+ * host in order. {@link PeerTls#mode} says whether a URL without TLS in its scheme gets TLS all the same.
  */
 public final class Dialer {
     private static final int HANDSHAKE_SECONDS_MAX = 10;
@@ -44,20 +44,20 @@ public final class Dialer {
     private static final int CHUNK_BYTES_MAX = 64 << 10;
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
+    private static final String NO_TLS = "it answers without TLS, which this member requires; give it the same"
+            + " --peer-ca-key-file, or see peer-ca.md";
 
     private final PeerLoops loops;
-    private final Supplier<@Nullable PeerTls> tls;
+    private final TlsSource tls;
     private final Gate gate;
     private final ProxyRules proxies;
     private final InjectedDelays delays;
 
-    /** @param tls may block for a while, and returns null if no service provides TLS */
-    public Dialer(PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate, ProxyRules proxies) {
+    public Dialer(PeerLoops loops, TlsSource tls, Gate gate, ProxyRules proxies) {
         this(loops, tls, gate, proxies, new InjectedDelays());
     }
 
-    public Dialer(
-            PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate, ProxyRules proxies, InjectedDelays delays) {
+    public Dialer(PeerLoops loops, TlsSource tls, Gate gate, ProxyRules proxies, InjectedDelays delays) {
         this.delays = delays;
         this.proxies = proxies;
         this.loops = loops;
@@ -74,11 +74,27 @@ public final class Dialer {
         return loops;
     }
 
+    /** Whether a connection to this URL begins with a TLS handshake. */
+    boolean triesTls(MemberUrl url) {
+        return url.secure() || tls.mode() != PeerTls.Mode.BY_SCHEME;
+    }
+
     /**
      * Opens a connection. The future completes on the connection's event loop, or fails on any thread with an
      * {@link IOException} in etcd's wording.
      */
     public CompletableFuture<Channel> dial(MemberUrl url, long timeoutMillis) {
+        if (url.secure() || tls.mode() != PeerTls.Mode.PREFERRED) {
+            return dial(url, triesTls(url), timeoutMillis);
+        }
+        // A member that has another file answers with TLS, and so is never spoken to in plain text.
+        return dial(url, true, timeoutMillis)
+                .exceptionallyCompose(failure -> failure.getCause() instanceof NotSslRecordException
+                        ? dial(url, false, timeoutMillis)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Channel> dial(MemberUrl url, boolean secure, long timeoutMillis) {
         if (gate.isCut()) {
             return CompletableFuture.failedFuture(
                     new IOException("dial tcp " + url.place() + ": connect: network is unreachable"));
@@ -86,10 +102,10 @@ public final class Dialer {
         CompletableFuture<Channel> connected = new CompletableFuture<>();
         try {
             Proxy proxy = proxies.of(new Address(url.scheme(), url.host(), url.port()));
-            if (proxy == null && needsNoLookup(url)) {
-                prepare(url, null, timeoutMillis, connected);
+            if (proxy == null && !secure && needsNoLookup(url)) {
+                prepare(url, false, null, timeoutMillis, connected);
             } else {
-                loops.lookups().execute(() -> prepare(url, proxy, timeoutMillis, connected));
+                loops.lookups().execute(() -> prepare(url, secure, proxy, timeoutMillis, connected));
             }
         } catch (RejectedExecutionException e) {
             connected.completeExceptionally(new IOException("dial " + url + ": too many pending connections", e));
@@ -100,7 +116,11 @@ public final class Dialer {
     }
 
     private void prepare(
-            MemberUrl url, @Nullable Proxy proxy, long timeoutMillis, CompletableFuture<Channel> connected) {
+            MemberUrl url,
+            boolean secure,
+            @Nullable Proxy proxy,
+            long timeoutMillis,
+            CompletableFuture<Channel> connected) {
         String host = proxy == null ? url.host() : proxy.host();
         try {
             Queue<SocketAddress> addresses = new ArrayDeque<>();
@@ -111,7 +131,7 @@ public final class Dialer {
                     addresses.add(new InetSocketAddress(address, proxy == null ? port(url) : proxy.port()));
                 }
             }
-            connect(new Attempt(url, proxy, engine(url), timeoutMillis, addresses, connected));
+            connect(new Attempt(url, proxy, secure ? engine(url) : null, timeoutMillis, addresses, connected));
         } catch (UnknownHostException e) {
             connected.completeExceptionally(new IOException("dial tcp: lookup " + host + ": no such host", e));
         } catch (IOException | RuntimeException e) {
@@ -119,20 +139,17 @@ public final class Dialer {
         }
     }
 
-    private @Nullable SSLEngine engine(MemberUrl url) throws IOException {
-        if (!url.secure()) {
-            return null;
-        }
-        PeerTls current = tls.get();
+    private SSLEngine engine(MemberUrl url) throws IOException {
+        PeerTls current = tls.await();
         if (current == null) {
             throw new IOException("peer TLS is not available; check that the bundle dev.quoin.endpoint is running");
         }
         return current.engine(url.host(), port(url));
     }
 
-    /** Whether a connection needs neither a name resolved nor a certificate read. */
+    /** Whether a connection needs no name resolved. */
     private static boolean needsNoLookup(MemberUrl url) {
-        return !url.secure() && (url.isFile() || NetUtil.createByteArrayFromIpAddressString(url.host()) != null);
+        return url.isFile() || NetUtil.createByteArrayFromIpAddressString(url.host()) != null;
     }
 
     private static int port(MemberUrl url) {
@@ -149,8 +166,9 @@ public final class Dialer {
 
         void fail(Throwable cause) {
             String target = proxy == null ? url.place() : url.place() + " through proxy " + proxy.host();
-            connected.completeExceptionally(new IOException(
-                    "dial " + (url.isFile() ? "unix " : "tcp ") + target + ": " + Reasons.of(cause), cause));
+            String reason = cause instanceof NotSslRecordException && !url.secure() ? NO_TLS : Reasons.of(cause);
+            connected.completeExceptionally(
+                    new IOException("dial " + (url.isFile() ? "unix " : "tcp ") + target + ": " + reason, cause));
         }
     }
 
@@ -182,7 +200,7 @@ public final class Dialer {
         });
     }
 
-    private static void connected(Attempt attempt, Channel channel) {
+    private void connected(Attempt attempt, Channel channel) {
         Proxy proxy = attempt.proxy;
         SSLEngine engine = attempt.engine;
         if (engine == null) {
@@ -195,7 +213,8 @@ public final class Dialer {
         } else if (proxy == null) {
             handshake(attempt, channel, engine);
         } else {
-            String target = attempt.url.port() < 0 ? attempt.url.place() + ":" + HTTPS_PORT : attempt.url.place();
+            String target =
+                    attempt.url.port() < 0 ? attempt.url.place() + ":" + port(attempt.url) : attempt.url.place();
             var unused = ProxyHandlers.tunnel(channel, proxy, target).whenComplete((open, failure) -> {
                 if (failure == null) {
                     handshake(attempt, channel, engine);
@@ -206,7 +225,7 @@ public final class Dialer {
         }
     }
 
-    private static void handshake(Attempt attempt, Channel channel, SSLEngine engine) {
+    private void handshake(Attempt attempt, Channel channel, SSLEngine engine) {
         SslHandler handler = new SslHandler(engine);
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
         channel.pipeline().addLast(handler, codec(), new UnhandledErrors());
@@ -231,8 +250,24 @@ public final class Dialer {
         });
     }
 
-    private static void finish(Attempt attempt, Channel channel) {
-        if (!attempt.connected.complete(channel)) {
+    /** Returns false if the connection is not allowed, and has been closed. */
+    private boolean supervise(Channel channel, @Nullable SSLEngine engine) {
+        PeerTls current = tls.current();
+        if (current == null) {
+            return true;
+        }
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        var unused = end.thenRun(channel::close);
+        current.supervise(engine == null ? null : engine.getSession(), end);
+        boolean allowed = !end.isDone();
+        channel.closeFuture().addListener(closed -> end.complete(null));
+        return allowed;
+    }
+
+    private void finish(Attempt attempt, Channel channel) {
+        if (!supervise(channel, attempt.engine)) {
+            attempt.fail(new IOException("plain text is no longer allowed"));
+        } else if (!attempt.connected.complete(channel)) {
             ChannelFuture unused = channel.close();
         }
     }

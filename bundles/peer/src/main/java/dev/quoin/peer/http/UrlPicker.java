@@ -21,6 +21,10 @@ public final class UrlPicker {
         return urls.get(picked);
     }
 
+    public synchronized boolean allSecure() {
+        return urls.stream().allMatch(MemberUrl::secure);
+    }
+
     public synchronized int size() {
         return urls.size();
     }

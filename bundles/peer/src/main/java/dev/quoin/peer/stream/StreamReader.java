@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -44,6 +45,7 @@ public final class StreamReader {
     private @Nullable Channel channel;
     private @Nullable String lastComplaint;
     private long dialledAt;
+    private volatile boolean overTls;
     private volatile boolean closed;
 
     /**
@@ -78,7 +80,12 @@ public final class StreamReader {
         loop.execute(this::dial);
     }
 
-    /** EventLoopListener the stream. May be called on any thread. */
+    /** Whether the stream is established, and has TLS. May be called on any thread. */
+    public boolean readsOverTls() {
+        return overTls;
+    }
+
+    /** Ends the stream. May be called on any thread. */
     public void close() {
         closed = true;
         loop.execute(() -> {
@@ -146,6 +153,7 @@ public final class StreamReader {
         public void begun() {
             loop.execute(() -> {
                 lastComplaint = null;
+                overTls = channel != null && channel.pipeline().get(SslHandler.class) != null;
                 status.activate();
                 LOG.atInfo()
                         .addKeyValue("stream-reader-type", type.title())
@@ -193,6 +201,7 @@ public final class StreamReader {
 
     /** Schedules the next attempt. Callers do this first, so that an exception cannot end the attempts. */
     private void redial() {
+        overTls = false;
         if (closed || loop.isShuttingDown()) {
             return;
         }

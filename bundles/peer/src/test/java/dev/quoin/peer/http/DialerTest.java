@@ -108,7 +108,7 @@ final class DialerTest {
 
     @Test
     void aConnectionWithoutARequestHandlesItsOwnFailure() throws Exception {
-        Dialer dialer = new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of()));
+        Dialer dialer = new Dialer(loops, TlsSource.of(null), new Gate(), new ProxyRules(Map.of()));
         Channel idle = dialer.dial(MemberUrl.parse("http://127.0.0.1:" + proxy.getLocalPort()), 60_000)
                 .get(60, SECONDS);
         idle.pipeline().addLast(new ChannelInboundHandlerAdapter());
@@ -139,7 +139,7 @@ final class DialerTest {
     private CompletableFuture<PeerResponse> get(String url, String variable) {
         PeerTls tls = PeerPort.tls(Map.of("peer-auto-tls", true, "data-dir", directory.toString()));
         ProxyRules rules = new ProxyRules(Map.of(variable, "http://u:p%40@127.0.0.1:" + proxy.getLocalPort()));
-        Dialer dialer = new Dialer(loops, () -> tls, new Gate(), rules);
+        Dialer dialer = new Dialer(loops, TlsSource.of(tls), new Gate(), rules);
         return new PooledRequests(() -> dialer).send(PeerRequest.get(url, "/raft", Duration.ofSeconds(60)));
     }
 

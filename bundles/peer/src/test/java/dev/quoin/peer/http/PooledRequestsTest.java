@@ -9,6 +9,7 @@ import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.common.netty.Gate;
+import dev.quoin.endpoint.PeerPort;
 import dev.quoin.gocompat.net.ProxyRules;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -23,8 +24,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ final class PooledRequestsTest {
 
     private final List<Socket> accepted = new ArrayList<>();
     private final PeerLoops loops = PeerLoops.start();
-    private final Dialer dialer = new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of()));
+    private final Dialer dialer = new Dialer(loops, TlsSource.of(null), new Gate(), new ProxyRules(Map.of()));
     private final PooledRequests requests = new PooledRequests(() -> dialer);
     private ServerSocket member;
 
@@ -81,15 +80,9 @@ final class PooledRequestsTest {
 
     @Test
     void aBurstBeginsFewTlsHandshakesAndSharesTheirFailure() throws Exception {
-        SSLContext context = SSLContext.getDefault();
         AtomicInteger handshakes = new AtomicInteger();
-        PeerTls tls = (host, port) -> {
-            handshakes.incrementAndGet();
-            SSLEngine engine = context.createSSLEngine();
-            engine.setUseClientMode(true);
-            return engine;
-        };
-        Dialer secure = new Dialer(loops, () -> tls, new Gate(), new ProxyRules(Map.of()));
+        PeerTls tls = PeerPort.observed(PeerPort.tls(Map.of()), port -> handshakes.incrementAndGet());
+        Dialer secure = new Dialer(loops, TlsSource.of(tls), new Gate(), new ProxyRules(Map.of()));
         PooledRequests pooled = new PooledRequests(() -> secure);
         PeerRequest request = PeerRequest.get("https://127.0.0.1:" + member.getLocalPort(), "/", Duration.ofMinutes(5));
         List<CompletableFuture<PeerResponse>> responses =

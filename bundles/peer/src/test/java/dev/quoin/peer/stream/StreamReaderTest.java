@@ -10,6 +10,7 @@ import dev.quoin.common.netty.Gate;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.PeerLoops;
+import dev.quoin.peer.http.TlsSource;
 import dev.quoin.peer.http.UrlPicker;
 import dev.quoin.peer.wire.StreamType;
 import io.netty.channel.DefaultEventLoop;
@@ -92,7 +93,7 @@ class StreamReaderTest {
                 new LocalPeer(1, 7, "3.4.23", "3.0.0", List.of(), 1_000),
                 2,
                 new UrlPicker(List.of(MemberUrl.parse("http://127.0.0.1:" + port))),
-                new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of())),
+                new Dialer(loops, TlsSource.of(null), new Gate(), new ProxyRules(Map.of())),
                 loop,
                 new PeerStatus(2, System::nanoTime, new PeerMeters(Meters.NONE, 1, 2)),
                 (message, bytes) -> {},

@@ -5,6 +5,7 @@ import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.gocompat.net.EtcdUrls;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What etcd demands of its flags beyond their spelling, in its words. */
 public final class Constraints {
@@ -68,6 +69,28 @@ public final class Constraints {
         if (settings.isOn("force-new-cluster")) {
             throw new FlagValueException(
                     "--force-new-cluster would split a cluster whose --members share their flags; instead, create an empty file force-new-cluster in the data directory of one member");
+        }
+    }
+
+    /** The file decides what a member presents to its peers, and whom it trusts. */
+    public void peerCaKeyFile() throws FlagValueException {
+        List<String> others = Stream.of(
+                        Stream.of(
+                                        "cert-file",
+                                        "key-file",
+                                        "client-cert-file",
+                                        "client-key-file",
+                                        "trusted-ca-file",
+                                        "ca-file")
+                                .filter(flag -> !settings.text("peer-" + flag).isEmpty()),
+                        Stream.of("cert-allowed-cn", "cert-allowed-hostname")
+                                .filter(flag -> !settings.list("peer-" + flag).isEmpty()),
+                        Stream.of("auto-tls").filter(flag -> settings.isOn("peer-" + flag)))
+                .flatMap(flags -> flags.map(flag -> "--peer-" + flag))
+                .toList();
+        if (settings.hasPeerCa() && !others.isEmpty()) {
+            throw new FlagValueException("--peer-ca-key-file supplies this member's peer certificate and the only CAs"
+                    + " that it trusts; remove either it or " + String.join(", ", others));
         }
     }
 

@@ -20,6 +20,7 @@ public final class Protections {
     private static final Set<String> IN_OTHER_GROUPS = Set.of(
             "ca-file",
             "peer-ca-file",
+            "peer-ca-key-file",
             "discovery-cacert",
             "discovery-insecure-transport",
             "join-cacert",
@@ -83,7 +84,8 @@ public final class Protections {
      * certificate and CAs: it needs them to reach the others while a running cluster changes to TLS.
      */
     public void peers() throws FlagValueException {
-        if (settings.list("listen-peer-urls").isEmpty()) {
+        // With that file, every peer URL has TLS and an authority.
+        if (settings.list("listen-peer-urls").isEmpty() || settings.hasPeerCa()) {
             return;
         }
         if (!hasTls("listen-peer-urls")) {

@@ -128,6 +128,11 @@ public final class Settings {
         return !String.join(",", list("members")).isBlank();
     }
 
+    /** Returns whether {@code --peer-ca-key-file} has a value. */
+    public boolean hasPeerCa() {
+        return !text("peer-ca-key-file").isEmpty();
+    }
+
     /** Returns whether {@code --join} has a value. */
     public boolean joins() {
         return !String.join(",", list("join")).isEmpty();

@@ -164,6 +164,17 @@ public final class MemberBuilder {
         return this;
     }
 
+    /**
+     * Makes the member trust only members that have the same file, which {@code quoin peer-ca create} makes. They then use mutual
+     * TLS, also at {@code http} peer URLs. A serving cluster can take the file up by a rolling update.
+     *
+     * @since 2.0
+     */
+    @CanIgnoreReturnValue
+    public MemberBuilder peerCaKeyFile(Path file) {
+        return flags("--peer-ca-key-file=" + file.toAbsolutePath());
+    }
+
     /** Adds any flags of {@code bin/etcd}, in the form {@code --name=value}. */
     @CanIgnoreReturnValue
     public MemberBuilder flags(String... more) {

@@ -26,6 +26,7 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
             "data-directory", "--data-dir|data directory",
             "client-urls", "-client-urls",
             "peer-urls", "-peer-urls|peer URL",
+            "peer-ca-key-file", "--peer-ca-key-file",
             "initial-cluster", "initial.cluster",
             "join", "-join(?!-)|cannot join",
             "replace", "--join-replace",
@@ -51,6 +52,7 @@ record MemberSettings(QuoinProperties.Member member, Optional<Copy> copy, Suppli
         Property.apply(
                 "member.client-urls", member.clientUrls(), urls -> builder.clientUrls(urls.toArray(String[]::new)));
         Property.apply("member.peer-urls", member.peerUrls(), urls -> builder.peerUrls(urls.toArray(String[]::new)));
+        Property.apply("member.peer-ca-key-file", member.peerCaKeyFile(), file -> builder.peerCaKeyFile(Path.of(file)));
         Property.apply("member.initial-cluster", String.join(",", member.initialCluster()), builder::initialCluster);
         Property.apply("member.join", member.join(), urls -> builder.join(urls.toArray(String[]::new)));
         Property.apply("member.heap", member.heap(), heap -> builder.heapBytes(heap.toBytes()));

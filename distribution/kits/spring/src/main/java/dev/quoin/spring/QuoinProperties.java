@@ -76,6 +76,7 @@ record QuoinProperties(
      * @param dataDirectory Directory of the member's data. It is required.
      * @param clientUrls URLs on which the member listens for clients, and which it advertises.
      * @param peerUrls URLs on which the member listens for other members, and which it advertises.
+     * @param peerCaKeyFile Path of the file from quoin peer-ca create. Members that have it use TLS, and trust only each other.
      * @param initialCluster Members of a new cluster, each as name=peerURL.
      * @param join Client URLs of the running cluster that a member without data joins.
      * @param replace Whether a joining member first removes the member of its name, if that one is down, and whether a member that has left joins again.
@@ -92,6 +93,7 @@ record QuoinProperties(
             @Nullable String dataDirectory,
             @DefaultValue List<String> clientUrls,
             @DefaultValue List<String> peerUrls,
+            @Nullable String peerCaKeyFile,
             @DefaultValue List<String> initialCluster,
             @DefaultValue List<String> join,
             boolean replace,

@@ -66,6 +66,7 @@ class StarterTest {
             member.data-directory=DIR member.heap=1MB         | quoin.member.heap
             member.data-directory=DIR member.peer-urls=2380   | quoin.member.peer-urls
             member.data-directory=DIR member.flags.no.such=1  | quoin.member.flags.no-such
+            member.data-directory=DIR member.peer-ca-key-file=f member.flags.peer-auto-tls=true | quoin.member.peer-ca-key-file
             """)
     void aWrongPropertyFailsTheStartWithItsName(String properties, String name) {
         runner.withPropertyValues(quoin(properties))

@@ -9,6 +9,7 @@ import dev.quoin.ctl.cluster.ClusterCommand;
 import dev.quoin.ctl.deploy.DeployCommand;
 import dev.quoin.ctl.deploy.MissingImports;
 import dev.quoin.ctl.limit.LimitCommand;
+import dev.quoin.ctl.peerca.PeerCaCommand;
 import dev.quoin.shell.commands.AdminException;
 import dev.quoin.shell.commands.Connection;
 import dev.quoin.shell.commands.ProgressView;
@@ -36,6 +37,7 @@ import picocli.CommandLine.ScopeType;
             UsageCommand.class,
             ArchiveCommand.class,
             LimitCommand.class,
+            PeerCaCommand.class,
             DeployCommand.class,
             ConfigCommand.class,
             SingletonCommand.class,

@@ -1,0 +1,198 @@
+package dev.quoin.gocompat.x509;
+
+import dev.quoin.gocompat.pem.Pem;
+import dev.quoin.gocompat.pem.PemBlock;
+import dev.quoin.gocompat.pem.PrivateKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+
+/**
+ * The content of a {@code --peer-ca-key-file}: one or more certificate authorities with their private keys, the newest
+ * last. Immutable.
+ */
+public final class PeerCa {
+    /** The common name of every certificate that {@link #issue} makes. */
+    public static final String MEMBER_NAME = "quoin-peer";
+
+    private static final int AUTHORITIES_MAX = 8;
+    private static final int YEARS = 100;
+
+    /** A new CA is valid from so long ago, so that a member whose clock is behind accepts it. */
+    private static final Duration BACKDATING = Duration.ofDays(365);
+
+    private final List<SelfSigned> authorities;
+
+    /** A member's key, and the chain that it presents. */
+    public record Issued(PrivateKey key, List<X509Certificate> chain) {
+        /** Without the key. */
+        @Override
+        public String toString() {
+            return MEMBER_NAME;
+        }
+    }
+
+    private PeerCa(List<SelfSigned> authorities) {
+        this.authorities = List.copyOf(authorities);
+    }
+
+    /** Makes one new CA. */
+    public static PeerCa create(Instant now) throws GeneralSecurityException {
+        return new PeerCa(List.of()).withNew(now);
+    }
+
+    /** A copy that also has a new CA. */
+    public PeerCa withNew(Instant now) throws GeneralSecurityException {
+        if (authorities.size() == AUTHORITIES_MAX) {
+            throw new GeneralSecurityException("a file holds at most " + AUTHORITIES_MAX + " CAs; retire the old ones");
+        }
+        KeyPair keys = Signer.newKeys("EC", 256);
+        List<SelfSigned> all = new ArrayList<>(authorities);
+        all.add(SelfSigned.create(
+                "CN=Quoin peer CA " + id(keys.getPublic()), keys, List.of(), YEARS, now.minus(BACKDATING)));
+        return new PeerCa(all);
+    }
+
+    /** A copy that has only the last CA. */
+    public PeerCa newest() {
+        return new PeerCa(List.of(authorities.get(authorities.size() - 1)));
+    }
+
+    /** Reads a file, whose certificates and keys may be in any order. The error says what is wrong, and quotes nothing of it. */
+    public static PeerCa read(Path file) throws IOException {
+        // Without its zero bytes, the UTF-16 that Windows PowerShell writes is ASCII.
+        String text = new String(Pem.read(file), StandardCharsets.ISO_8859_1).replace("\0", "");
+        byte[] pem = text.getBytes(StandardCharsets.ISO_8859_1);
+        List<PemBlock> blocks = PemBlock.all(pem);
+        if (blocks.isEmpty() || blocks.size() != text.split("-----BEGIN ", -1).length - 1) {
+            throw new IOException(
+                    file + " is incomplete or is not PEM; copy the whole file that 'quoin peer-ca create' made");
+        }
+        List<X509Certificate> certificates =
+                Pem.certificates(pem, file.toString()).stream().distinct().toList();
+        if (certificates.size() > AUTHORITIES_MAX || blocks.size() > 4 * AUTHORITIES_MAX) {
+            throw new IOException(file + " has more than " + AUTHORITIES_MAX + " CAs; remove the old ones");
+        }
+        try {
+            List<PrivateKey> keys = new ArrayList<>();
+            for (PemBlock block : blocks) {
+                PrivateKeys.first(List.of(block)).ifPresent(keys::add);
+            }
+            List<SelfSigned> authorities = new ArrayList<>();
+            for (X509Certificate certificate : certificates) {
+                authorities.add(authority(file, certificate, keys, certificates.size() > 1));
+            }
+            return new PeerCa(authorities);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(file + " has a damaged private key; copy the file again", e);
+        }
+    }
+
+    private static SelfSigned authority(Path file, X509Certificate certificate, List<PrivateKey> keys, boolean several)
+            throws IOException, GeneralSecurityException {
+        String which = "the certificate \"" + certificate.getSubjectX500Principal() + "\" in " + file;
+        if (certificate.getBasicConstraints() < 0 || !isSignedBy(certificate, certificate.getPublicKey())) {
+            throw new IOException(which + " is not a self-signed CA's; make the file with 'quoin peer-ca create'");
+        }
+        if (several && certificate.getBasicConstraints() == 0) {
+            throw new IOException(which + " has the path length 0, so it cannot share a file with another CA");
+        }
+        X500Principal name = certificate.getSubjectX500Principal();
+        Signer.Subject probe = new Signer.Subject(name, certificate.getPublicKey(), List.of(), false);
+        for (PrivateKey key : keys) {
+            if (key.getAlgorithm().matches("EC|RSA")
+                    && isSignedBy(new Signer(name, key).sign(probe, Instant.EPOCH, Instant.EPOCH), probe.key())) {
+                return new SelfSigned(key, certificate);
+            }
+        }
+        throw new IOException(which
+                + " lacks its unencrypted EC or RSA private key; copy the whole file that 'quoin peer-ca create' made");
+    }
+
+    private static boolean isSignedBy(X509Certificate certificate, PublicKey key) {
+        try {
+            certificate.verify(key);
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /** Whether one of these CAs has signed a certificate. That holds for the CAs' own. */
+    public boolean hasSigned(X509Certificate certificate) {
+        return certificates().stream().anyMatch(authority -> isSignedBy(certificate, authority.getPublicKey()));
+    }
+
+    public List<X509Certificate> certificates() {
+        return authorities.stream().map(SelfSigned::certificate).toList();
+    }
+
+    /** A short fingerprint of each CA. It is no secret. */
+    public List<String> ids() {
+        return certificates().stream()
+                .map(authority -> id(authority.getPublicKey()))
+                .toList();
+    }
+
+    private static String id(PublicKey key) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** The text of the file, which has the private keys. */
+    public String text() throws GeneralSecurityException {
+        StringBuilder text = new StringBuilder();
+        for (SelfSigned authority : authorities) {
+            text.append(PemBlock.text(List.of(authority.certificate()))).append(PemBlock.text(authority.key()));
+        }
+        return text.toString();
+    }
+
+    /**
+     * Makes a key and a chain that whoever trusts any one of these CAs accepts. It is valid from when the CAs are, whatever
+     * the issuer's clock says.
+     *
+     * <p>With several CAs, each certifies one intermediate key, which signs once and is then dropped. If the new CA
+     * certified the old one instead, whoever has the old key could copy that certificate from a handshake, and stay trusted.
+     */
+    public Issued issue(List<String> hosts, Instant until) throws GeneralSecurityException {
+        Instant from = Collections.min(certificates().stream()
+                .map(authority -> authority.getNotBefore().toInstant())
+                .toList());
+        List<X509Certificate> chain = new ArrayList<>();
+        Signer signer = signer(authorities.get(0));
+        if (authorities.size() > 1) {
+            KeyPair keys = Signer.newKeys("EC", 256);
+            signer = new Signer(new X500Principal("CN=Quoin peer issuer " + id(keys.getPublic())), keys.getPrivate());
+            for (SelfSigned authority : authorities) {
+                chain.add(signer(authority)
+                        .sign(new Signer.Subject(signer.name(), keys.getPublic(), List.of(), true), from, until));
+            }
+        }
+        KeyPair keys = Signer.newKeys("EC", 256);
+        X500Principal name = new X500Principal("CN=" + MEMBER_NAME);
+        chain.add(0, signer.sign(new Signer.Subject(name, keys.getPublic(), hosts, false), from, until));
+        return new Issued(keys.getPrivate(), List.copyOf(chain));
+    }
+
+    private static Signer signer(SelfSigned authority) {
+        return new Signer(authority.certificate().getSubjectX500Principal(), authority.key());
+    }
+}

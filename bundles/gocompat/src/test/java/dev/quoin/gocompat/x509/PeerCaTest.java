@@ -1,0 +1,136 @@
+package dev.quoin.gocompat.x509;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.gocompat.pem.PemBlock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PeerCaTest {
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+    private static final Instant UNTIL = NOW.plus(Duration.ofDays(365));
+
+    private final PeerCa old = PeerCa.create(NOW);
+
+    @TempDir
+    Path directory;
+
+    PeerCaTest() throws GeneralSecurityException {}
+
+    @Test
+    void aRotatedFileIsTrustedByBothItsNeighboursWhichRefuseEachOther() throws Exception {
+        PeerCa both = read(old.withNew(NOW).text().getBytes(UTF_8));
+        PeerCa next = both.newest();
+        for (PeerCa neighbour : List.of(old, both, next)) {
+            assertThat(trusts(neighbour, chain(both), NOW)).isTrue();
+            assertThat(trusts(both, chain(neighbour), NOW)).isTrue();
+        }
+        assertThat(trusts(next, chain(old), NOW)).isFalse();
+        assertThat(trusts(old, chain(next), NOW)).isFalse();
+    }
+
+    @Test
+    void certificatesSeenDuringARotationDoNotKeepTheOldKeyTrusted() throws Exception {
+        PeerCa both = old.withNew(NOW);
+        List<X509Certificate> padded = new ArrayList<>(chain(old));
+        padded.addAll(chain(both));
+        padded.addAll(both.certificates());
+        assertThat(trusts(both.newest(), padded, NOW)).isFalse();
+    }
+
+    @Test
+    void clocksMayDifferByMonths() throws Exception {
+        assertThat(trusts(old, chain(old), NOW.minus(Duration.ofDays(300)))).isTrue();
+        assertThat(trusts(old, chain(old), NOW.plus(Duration.ofDays(300)))).isTrue();
+    }
+
+    @Test
+    void aMembersCertificateNamesItsHostsAndCannotSign() throws Exception {
+        X509Certificate leaf =
+                old.issue(List.of("a.example", "::1"), UNTIL).chain().get(0);
+        assertThat(CertificateNames.covers(leaf, "a.example")).isTrue();
+        assertThat(CertificateNames.covers(leaf, "::1")).isTrue();
+        assertThat(leaf.getBasicConstraints()).isNegative();
+    }
+
+    @Test
+    void readsTheFileAsPeopleCopyIt() throws Exception {
+        String text = old.text();
+        int key = text.indexOf("-----BEGIN PRIVATE KEY");
+        for (byte[] copy : List.of(
+                ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_8),
+                ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_16LE),
+                text.indent(4).strip().getBytes(UTF_8),
+                text.replace('\n', ' ').getBytes(UTF_8),
+                (text + text).getBytes(UTF_8),
+                (text.substring(key) + "# comment\n" + text.substring(0, key)).getBytes(UTF_8))) {
+            assertThat(read(copy).text()).isEqualTo(text);
+        }
+    }
+
+    @Test
+    void refusesWhatIsNotAWholeFile() throws Exception {
+        String text = old.text();
+        String certificate = PemBlock.text(old.certificates());
+        PeerCa.Issued member = old.issue(List.of(), UNTIL);
+        assertRefused("", "is incomplete");
+        assertRefused(Base64.getEncoder().encodeToString(text.getBytes(UTF_8)), "is not PEM");
+        assertRefused(text + text.substring(0, 100), "is incomplete");
+        assertRefused(certificate, "lacks its");
+        assertRefused(certificate + PemBlock.text(member.key()), "lacks its");
+        assertRefused(PemBlock.text(member.chain()) + PemBlock.text(member.key()), "is not a self-signed CA's");
+    }
+
+    @Test
+    void aDamagedFileIsRefusedOrStillHasItsCa() throws Exception {
+        Random random = new Random(1);
+        byte[] whole = old.text().getBytes(UTF_8);
+        for (int round = 0; round < 200; round++) {
+            byte[] damaged = whole.clone();
+            damaged[random.nextInt(damaged.length)] = (byte) ('0' + random.nextInt('z' - '0'));
+            try {
+                assertThat(read(damaged).ids()).isEqualTo(old.ids());
+            } catch (IOException refused) {
+                assertThat(refused).hasMessageContaining("peer-ca.pem");
+            }
+        }
+    }
+
+    private void assertRefused(String text, String reason) {
+        assertThatThrownBy(() -> read(text.getBytes(UTF_8)))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(reason);
+    }
+
+    private PeerCa read(byte[] content) throws IOException {
+        return PeerCa.read(Files.write(directory.resolve("peer-ca.pem"), content));
+    }
+
+    private static List<X509Certificate> chain(PeerCa issuer) throws GeneralSecurityException {
+        return issuer.issue(List.of(), UNTIL).chain();
+    }
+
+    private static boolean trusts(PeerCa verifier, List<X509Certificate> chain, Instant now) {
+        try {
+            ChainVerifier.verify(chain, verifier.certificates(), ChainVerifier.CLIENT_AUTH, now);
+            return true;
+        } catch (CertificateException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.quoin.peer.http;
+
+import dev.quoin.api.endpoint.PeerTls;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The service {@link PeerTls}, which comes and goes with the bundle {@code endpoint}. Thread-safe. */
+public final class TlsSource {
+    /** In a container the member may start before the endpoint. */
+    private static final int FIRST_SECONDS_MAX = 10;
+
+    private final CountDownLatch first = new CountDownLatch(1);
+    private volatile @Nullable PeerTls service;
+    private volatile boolean keyFile;
+
+    /** A source that has its service, or will never get one. */
+    public static TlsSource of(@Nullable PeerTls service) {
+        TlsSource source = new TlsSource();
+        source.set(service);
+        return source;
+    }
+
+    public void set(@Nullable PeerTls next) {
+        service = next;
+        first.countDown();
+    }
+
+    /** Says whether the settings have a {@code --peer-ca-key-file}. If so, no connection is opened while the service is away. */
+    public void expectKeyFile(boolean expected) {
+        keyFile = expected;
+    }
+
+    public @Nullable PeerTls current() {
+        return service;
+    }
+
+    PeerTls.Mode mode() {
+        PeerTls present = service;
+        if (present != null) {
+            return present.mode();
+        }
+        return keyFile ? PeerTls.Mode.REQUIRED : PeerTls.Mode.BY_SCHEME;
+    }
+
+    /** As {@link #current}, but waits for the first service. */
+    @Nullable
+    PeerTls await() {
+        try {
+            return first.await(FIRST_SECONDS_MAX, TimeUnit.SECONDS) ? service : null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+}
