@@ -21,6 +21,8 @@ tests:
   - {series: 'quoin_key_index_limit_bytes{namespace="good",etcd_cluster="c"}', values: '100+0x40'}
   - {series: 'quoin_memory_budget_refused_total{namespace="bad",etcd_cluster="c"}', values: '0+1x40'}
   - {series: 'quoin_memory_budget_refused_total{namespace="good",etcd_cluster="c"}', values: '7+0x40'}
+  - {series: 'quoin_certificate_expiring{namespace="bad",etcd_cluster="c",flag="cert-file"}', values: '1+0x40'}
+  - {series: 'quoin_certificate_expiring{namespace="good",etcd_cluster="c",flag="cert-file"}', values: '0+0x40'}
   - {series: 'quoin_filter_failing{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
   - {series: 'quoin_filter_failing{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
   - {series: 'quoin_server_scrub_damaged{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
@@ -49,4 +51,4 @@ tests:
   - expr: count by (namespace) (ALERTS{alertstate="firing"})
     eval_time: 30m
     exp_samples:
-    - {labels: '{namespace="bad"}', value: 17}
+    - {labels: '{namespace="bad"}', value: 18}

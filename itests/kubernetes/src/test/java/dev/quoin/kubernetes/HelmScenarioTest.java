@@ -52,12 +52,13 @@ final class HelmScenarioTest {
         cluster.delete();
     }
 
-    /** A member that is alone has no metrics of peers, and the feature oidc is not among the default ones. */
+    /** A member that is alone has no metrics of peers, one without TLS none of certificates, and the feature oidc is not among the default ones. */
     static void assertMonitoredMetricsExist(Pod member) throws IOException {
         String served = Http.get("http://" + member.getStatus().getPodIP() + ":2381/metrics");
         String used = Files.readString(Path.of(Programs.CHART, "monitoring/alerts.yaml"))
                 + Files.readString(Path.of(Programs.CHART, "monitoring/dashboard.json"));
-        String names = "\\b(quoin(?!_archiver|_oidc)|etcd_(server|disk|mvcc|debugging)|grpc|jvm|process)_\\w+";
+        String names =
+                "\\b(quoin(?!_archiver|_oidc|_certificate)|etcd_(server|disk|mvcc|debugging)|grpc|jvm|process)_\\w+";
         assertThat(Pattern.compile(names).matcher(used).results().map(MatchResult::group))
                 .isNotEmpty()
                 .filteredOn(name -> !served.contains("\n" + name))

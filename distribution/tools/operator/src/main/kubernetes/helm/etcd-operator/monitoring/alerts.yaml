@@ -50,6 +50,12 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: 'The key index of {{ $labels.namespace }}/{{ $labels.pod }} nears its limit. Compact, or add memory.'
+  - alert: QuoinCertificateExpiring
+    expr: quoin_certificate_expiring{etcd_cluster!=""} > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: 'A certificate in --{{ $labels.flag }} of {{ $labels.namespace }}/{{ $labels.pod }} is about to expire, or has expired. Replace it; quoin status names it.'
   - alert: QuoinMemoryBudgetExhausted
     expr: rate(quoin_memory_budget_refused_total{etcd_cluster!=""}[5m]) > 0
     for: 10m
