@@ -224,6 +224,20 @@ final class ClusterTest {
     }
 
     @Test
+    void anEmptyDirectoryDoesNotTakeTheIdOfAMemberThatHasRun() throws Exception {
+        startThree();
+        network.answers = this::page;
+        await(() -> members.stream()
+                .flatMap(each -> each.member.state().membership().members().stream())
+                .noneMatch(member -> member.clientUrls().isEmpty()));
+        Map<String, Object> settings = WiredMember.settings("c", CLUSTER);
+        settings.put("initial$_$cluster$_$state", "existing");
+        assertThatThrownBy(() -> WiredMember.start(new CrashableDisk(), network, settings))
+                .isInstanceOf(BootException.class)
+                .hasMessageContainingAll("has already been bootstrapped", "--join-replace");
+    }
+
+    @Test
     void oneMemberGoesOnAloneWithItsDataWhereThatIsForced() throws Exception {
         startThree();
         WiredMember survivor = follower();

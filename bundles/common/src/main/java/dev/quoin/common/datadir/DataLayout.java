@@ -59,6 +59,7 @@ public final class DataLayout {
     public static final String JOINING = "joining";
     public static final String DEPARTURE = "departure";
     public static final String FORCED = "forced";
+    public static final String FORCE_USED = "force-used";
     public static final String FORKS = "forks";
     public static final String LISTED_AS = "listed-as";
 

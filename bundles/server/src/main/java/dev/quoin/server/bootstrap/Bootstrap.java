@@ -199,6 +199,13 @@ public final class Bootstrap {
                 .findFirst()
                 .orElseThrow(
                         () -> new BootException("error validating peerURLs " + cluster + ": no member has " + ownUrls));
+        if (!self.clientUrls().isEmpty()) {
+            // It would have forgotten its votes and the entries that it has acknowledged.
+            throw new BootException(
+                    "member " + MemberIds.hex(self.id()) + " has already been bootstrapped, but "
+                            + directory.root() + " has no data. Give the right --data-dir. If the data is lost, replace"
+                            + " --initial-cluster and its state by --join and --join-replace, or remove the member and add it again");
+        }
         return begin(self.id(), cluster.id(), List.of(), cluster);
     }
 
@@ -208,6 +215,7 @@ public final class Bootstrap {
             throws IOException {
         stateFile.setJoinedVersion(
                 joined == null ? null : joined.version().map(Version::toString).orElse(null));
+        new ForceFlag(options, files).recordStart();
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
             files.deleteNewId();

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of its cluster: {@code --force-new-cluster}. Uncommitted entries are dropped, and entries that
- * remove all other members are appended and marked as committed.
+ * Makes a member the only one of its cluster: {@code --force-new-cluster}. Entries that remove all other members are appended
+ * and marked as committed.
  *
  * @param entries the resulting log after the snapshot
  */
@@ -43,7 +43,22 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
         return ids;
     }
 
-    /** Writes the entries that leave only {@code self}. */
+    /**
+     * Counts the entries that the member has received as committed, up to the first change of membership. A member learns late of a commit,
+     * so clients may have been told that these writes succeeded. etcd drops them.
+     */
+    static HardState keepingReceived(HardState hardState, List<Entry> logged) {
+        long commit = hardState.commit();
+        for (Entry entry : logged.subList(upTo(commit, logged).size(), logged.size())) {
+            if (entry.type() != EntryType.NORMAL) {
+                break;
+            }
+            commit = entry.index();
+        }
+        return new HardState(hardState.term(), hardState.vote(), commit);
+    }
+
+    /** Writes the entries that leave only {@code self}, in place of those that are not committed. */
     static ForcedCluster of(
             long self,
             ConfState start,
@@ -65,9 +80,7 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
         long commit = hardState.commit() + appended.size();
         LOG.atInfo().addKeyValue("commit-index", commit).log("forcing restart member");
         HardState forced = new HardState(hardState.term(), hardState.vote(), commit);
-        if (!appended.isEmpty()) {
-            log.save(forced, appended);
-        }
+        log.save(forced, appended);
         return new ForcedCluster(forced, joined(entries, appended));
     }
 

@@ -114,8 +114,10 @@ final class StoredLog {
             // valid only once a saved hard state commits it.
             log.save(hardState, List.of());
         }
-        boolean force =
-                options.isListed() ? accepted.isPresent() : options.cluster().forceNewCluster();
+        ForceFlag flag = new ForceFlag(options, files);
+        boolean isAlone = ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
+                .equals(Set.of(metadata.getNodeID()));
+        boolean force = options.isListed() ? accepted.isPresent() : flag.counts(isAlone);
         if (hasRaftState
                 && (force
                         ? applied > hardState.commit()
@@ -126,7 +128,8 @@ final class StoredLog {
             end = end(snapshot, entries);
         }
         if (force) {
-            ForcedCluster forced = force(metadata.getNodeID(), snapshot, hardState, entries, log);
+            HardState kept = ForcedCluster.keepingReceived(hardState, entries);
+            ForcedCluster forced = force(metadata.getNodeID(), snapshot, kept, entries, log);
             entries = forced.entries();
             hardState = forced.hardState();
         } else if (ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
@@ -134,6 +137,7 @@ final class StoredLog {
                 > 1) {
             ClusterLookup.transports(dependencies, "the cluster has several members");
         }
+        flag.recordStart();
         LOG.atInfo()
                 .addKeyValue("cluster-id", MemberIds.hex(metadata.getClusterID()))
                 .addKeyValue("local-member-id", MemberIds.hex(metadata.getNodeID()))

@@ -2,6 +2,7 @@ package dev.quoin.server.config;
 
 import static dev.quoin.common.datadir.DataLayout.DEPARTURE;
 import static dev.quoin.common.datadir.DataLayout.FORCED;
+import static dev.quoin.common.datadir.DataLayout.FORCE_USED;
 import static dev.quoin.common.datadir.DataLayout.FORKS;
 import static dev.quoin.common.datadir.DataLayout.FOUNDERS;
 import static dev.quoin.common.datadir.DataLayout.JOINING;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,14 @@ public final class MembershipFiles {
     public record AcceptedForce(long applied, WriteCounters writes) {
         public AcceptedForce {
             Objects.requireNonNull(writes);
+        }
+    }
+
+    /** Where a member ran that was started with {@code --force-new-cluster}. */
+    public record UsedForce(String directory, String peerUrls) {
+        public UsedForce {
+            Objects.requireNonNull(directory);
+            Objects.requireNonNull(peerUrls);
         }
     }
 
@@ -182,6 +192,25 @@ public final class MembershipFiles {
         files.set(FORCED, null);
     }
 
+    /** Returns the record of the last start, if that had {@code --force-new-cluster}. */
+    public Optional<UsedForce> usedForce() throws IOException {
+        String text = files.text(FORCE_USED);
+        if (text == null) {
+            return Optional.empty();
+        }
+        return Optional.of(parse(text, UsedForce.class)
+                .orElseThrow(() -> new IOException(usedForcePath()
+                        + " is damaged; remove --force-new-cluster, or delete that file to force this member")));
+    }
+
+    public void setUsedForce(@Nullable UsedForce used) throws IOException {
+        files.set(FORCE_USED, used == null ? null : GSON.toJson(used) + "\n");
+    }
+
+    public Path usedForcePath() {
+        return files.path(FORCE_USED);
+    }
+
     /** Returns the forces and restores that this member's history has been through, oldest first. */
     public List<Fork> forks() throws IOException {
         return line(FORKS)
@@ -201,7 +230,7 @@ public final class MembershipFiles {
 
     /** For a directory that goes back to etcd, which would leave these files outdated. */
     void deleteHistory() throws IOException {
-        for (String name : List.of(FOUNDERS, JOINING, FORKS, LISTED_AS, OTHER_HISTORY)) {
+        for (String name : List.of(FOUNDERS, JOINING, FORCE_USED, FORKS, LISTED_AS, OTHER_HISTORY)) {
             files.set(name, null);
         }
     }

@@ -53,4 +53,18 @@ class ForcedClusterTest {
         assertThat(ForcedCluster.members(start, forced.entries(), new RaftCores()))
                 .containsExactly(1L);
     }
+
+    @Test
+    void keepsTheWritesThatItHasReceivedUpToAChangeOfMembership() {
+        List<Entry> received = List.of(
+                new Entry(EntryType.NORMAL, 2, 5, new byte[0]),
+                new Entry(EntryType.NORMAL, 2, 6, new byte[0]),
+                new Entry(EntryType.NORMAL, 2, 7, new byte[0]),
+                new Entry(EntryType.CONF_CHANGE, 2, 8, new byte[0]),
+                new Entry(EntryType.NORMAL, 2, 9, new byte[0]));
+        assertThat(ForcedCluster.keepingReceived(new HardState(2, 1, 5), received))
+                .isEqualTo(new HardState(2, 1, 7));
+        assertThat(ForcedCluster.keepingReceived(new HardState(2, 1, 8), received))
+                .isEqualTo(new HardState(2, 1, 9));
+    }
 }

@@ -94,7 +94,7 @@ class LostQuorumTest {
             }
             cluster.awaitServing();
             cluster.commands().print(last.endpoint(), "put", "key", "healed");
-            // A forced cluster keeps what the log says is committed, which the entries after it say.
+            // A forced etcd keeps only what the log says is committed, which the entries after it say.
             for (int i = 0; i < 3; i++) {
                 cluster.commands().print(last.endpoint(), "put", "later", "value");
             }
