@@ -15,12 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Configures and starts an {@link EmbeddedMember}. Defaults are those of {@code bin/etcd}, but {@code ETCD_*} environment
- * variables are not read. If a flag is set twice, the later value counts. A builder is not thread-safe, and may be used again to
+ * variables are not read, and a new store compacts its history. If a flag is set twice, the later value counts. A builder is not thread-safe, and may be used again to
  * restart a member.
  */
 public final class MemberBuilder {
@@ -29,6 +28,10 @@ public final class MemberBuilder {
     private static final long DIRECT_BYTES_MIN = 16L << 20;
 
     private final List<String> flags = new ArrayList<>();
+
+    /** The positions of the flags whose host names are resolved at each start. */
+    private final List<Integer> listenFlags = new ArrayList<>();
+
     private final List<String> features = new ArrayList<>();
     private final List<Path> bundles = new ArrayList<>();
     private final Map<String, Map<String, ?>> configurations = new HashMap<>();
@@ -57,39 +60,29 @@ public final class MemberBuilder {
 
     /**
      * Sets the URLs on which the member listens for clients, and which it advertises. For a URL with a host name, it listens
-     * on all interfaces. To listen on other addresses, add the flag {@code --listen-client-urls} afterwards.
+     * on all interfaces, unless that name and those of all members lead to loopback. To listen on other addresses, add the flag
+     * {@code --listen-client-urls} afterwards.
      */
     @CanIgnoreReturnValue
     public MemberBuilder clientUrls(String... urls) {
         String list = advertised(urls);
-        return flags("--listen-client-urls=" + bindable(list), "--advertise-client-urls=" + list);
+        return listen("--listen-client-urls=" + list).flags("--advertise-client-urls=" + list);
     }
 
     /**
      * Sets the URLs on which the member listens for other members, and which it advertises. For a URL with a host name, it listens
-     * on all interfaces. To listen on other addresses, add the flag {@code --listen-peer-urls} afterwards.
+     * on all interfaces, unless that name and those of all members lead to loopback. To listen on other addresses, add the flag
+     * {@code --listen-peer-urls} afterwards.
      */
     @CanIgnoreReturnValue
     public MemberBuilder peerUrls(String... urls) {
         String list = advertised(urls);
-        return flags("--listen-peer-urls=" + bindable(list), "--initial-advertise-peer-urls=" + list);
+        return listen("--listen-peer-urls=" + list).flags("--initial-advertise-peer-urls=" + list);
     }
 
-    /** A host name may resolve only later, or to a translated address, so its port is opened on all interfaces, as with {@link #members}. */
-    private static String bindable(String list) {
-        List<String> urls = Stream.of(list.split(",", -1)).map(String::strip).toList();
-        List<String> opened = urls.stream()
-                .filter(url -> url.matches("(?i)https?://(?!localhost:|[\\d.]*:)[^\\[/:]+:\\d+"))
-                .map(MemberBuilder::onAllInterfaces)
-                .toList();
-        return urls.stream()
-                .map(url -> opened.contains(onAllInterfaces(url)) ? onAllInterfaces(url) : url)
-                .distinct()
-                .collect(Collectors.joining(","));
-    }
-
-    private static String onAllInterfaces(String url) {
-        return url.replaceFirst("://.*:", "://0.0.0.0:");
+    private MemberBuilder listen(String flag) {
+        listenFlags.add(flags.size());
+        return flags(flag);
     }
 
     private static String advertised(String... urls) {
@@ -302,6 +295,8 @@ public final class MemberBuilder {
     List<String> effectiveFlags() {
         String prefix = "--initial-advertise-peer-urls=";
         List<String> all = new ArrayList<>(flags);
+        ListenUrls listening = new ListenUrls(flags);
+        listenFlags.forEach(at -> all.set(at, listening.bindable(flags.get(at))));
         if (flagNames().stream().noneMatch(name -> name.matches("name|initial-cluster|members|join|discovery.*"))) {
             flags.stream()
                     .filter(flag -> flag.startsWith(prefix))

@@ -46,6 +46,14 @@ class MemberBuilderTest {
     }
 
     @Test
+    void thePortOfANameThatLeadsToLoopbackIsOpenedOnlyThereUnlessAMemberIsElsewhere() {
+        MemberBuilder builder = EmbeddedMember.builder().peerUrls("http://LocalHost:2");
+        assertThat(builder.effectiveFlags()).contains("--listen-peer-urls=http://127.0.0.1:2");
+        assertThat(builder.join("http://192.0.2.1:2379").effectiveFlags())
+                .contains("--listen-peer-urls=http://0.0.0.0:2");
+    }
+
+    @Test
     void aLoneMemberNeedsNoNameToChangeItsPeerUrls() {
         MemberBuilder builder = EmbeddedMember.builder().peerUrls("http://127.0.0.1:1", "http://127.0.0.1:2");
         assertThat(builder.effectiveFlags())
