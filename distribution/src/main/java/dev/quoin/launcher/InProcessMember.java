@@ -170,6 +170,11 @@ public final class InProcessMember implements AutoCloseable {
         } catch (Refusal refusal) {
             throw new IllegalArgumentException(refusal.reason(), refusal);
         }
+        configurations.replaceAll((pid, settings) -> {
+            Map<String, Object> hosted = new HashMap<>(settings);
+            hosted.remove(Launch.STANDALONE, true);
+            return ConfigurationFiles.isSetByFlags(pid) ? hosted : settings;
+        });
         framework.shareProperties(shared);
         framework.require(
                 (installed, uninstalled) -> MemberBundles.check(installed, uninstalled, plan.settings(), this::warn));

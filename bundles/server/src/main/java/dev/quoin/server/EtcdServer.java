@@ -88,7 +88,7 @@ final class EtcdServer implements AutoCloseable {
         state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options, checks);
         state.identify(release, booted.remote());
         peers = new PeerPath(
-                settings, dependencies, booted, state, checkpoints, this::toldOfRemoval, this::heardOtherLeader);
+                settings, dependencies, booted, state, checkpoints, this::toldOfRemoval, this::heardOtherCluster);
         consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus, this::takesMessages, () -> integrity().suspect(), observer::fatal);
 
@@ -323,7 +323,7 @@ final class EtcdServer implements AutoCloseable {
         if (failure != null) {
             events.fatal("the storage engine has failed", failure);
         } else if (ready()) {
-            services.kv().growth().run();
+            services.kv().tend();
         }
     }
 
@@ -342,8 +342,8 @@ final class EtcdServer implements AutoCloseable {
         peers.transport().close();
     }
 
-    private void heardOtherLeader(ClusterMember leader, String what) {
-        services.automatic().heardOtherLeader(leader, what);
+    private void heardOtherCluster(ClusterMember sender, boolean leads, String what) {
+        services.automatic().heardOtherCluster(sender, leads, what);
     }
 
     private boolean takesMessages() {

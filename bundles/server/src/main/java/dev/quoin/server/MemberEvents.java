@@ -211,6 +211,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             fatal("the cluster has data that this member's settings do not allow", e);
             return;
         }
+        services.kv().caughtUp(services.automatic().isFoundedFromList());
         ready = true;
         services.cluster().monitorVersion();
         services.automatic().caughtUp();

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.admission.ClusterSearch;
-import dev.quoin.server.admission.PeerState;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.dispatch.MemberRequests;
 import dev.quoin.server.dispatch.RequestSource;
@@ -109,9 +108,9 @@ final class MemberStatus implements RequestSource {
         search = begun;
     }
 
-    /** Returns what a member without data reports to the others, until it runs or its start ends. */
-    Optional<PeerState> emptyState() {
-        return Optional.ofNullable(search).map(ClusterSearch::state);
+    /** Returns the search of a member without data, which answers the others until the member runs or its start ends. */
+    Optional<ClusterSearch> search() {
+        return Optional.ofNullable(search);
     }
 
     void started(EtcdServer server) {

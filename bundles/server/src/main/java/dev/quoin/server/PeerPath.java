@@ -32,7 +32,6 @@ import dev.quoin.server.snapshot.SpareCopies;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ final class PeerPath implements AutoCloseable {
             ReplicatedState state,
             Checkpoints checkpoints,
             Peers.Removal removal,
-            BiConsumer<ClusterMember, String> otherLeader)
+            UnknownSenders.OtherCluster otherCluster)
             throws IOException {
         this.options = settings.options();
         this.dependencies = dependencies;
@@ -88,7 +87,7 @@ final class PeerPath implements AutoCloseable {
                 state.membership(),
                 inquiry,
                 dependencies.clock(),
-                otherLeader);
+                otherCluster);
         peers = new Peers(memberId, state.membership(), removal, traffic, unknown);
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), dependencies.disk());

@@ -3,6 +3,7 @@ package dev.quoin.server;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.admission.PeerState;
 import dev.quoin.server.http.QuoinHandlers;
 import dev.quoin.server.http.Responses;
@@ -38,12 +39,12 @@ public final class PeerRoutes implements HttpHandler {
     public void handle(HttpRequest request, HttpResponder responder) {
         MemberComponent bound = member;
         EtcdServer running = bound == null ? null : bound.status().running();
-        Optional<PeerState> empty =
-                bound == null ? Optional.empty() : bound.status().emptyState();
+        Optional<ClusterSearch> empty =
+                bound == null ? Optional.empty() : bound.status().search();
         if (running != null) {
             running.services().answerPeer(request, responder);
         } else if (empty.isPresent() && request.path().equals(PeerState.PATH)) {
-            responder.respond(200, Responses.JSON, empty.get().json());
+            responder.respond(200, Responses.JSON, empty.get().report(request));
         } else {
             responder.respond(503, "text/plain; charset=utf-8", "etcdserver: server stopped\n");
         }

@@ -5,7 +5,7 @@ import dev.quoin.server.config.MemberOptions;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 
-/** Flags by their names in {@link MemberConfig}, with its defaults for those that are left out. */
+/** Flags by their names in {@link MemberConfig}, with its defaults for those that are left out, as the launcher passes them on. */
 public final class Flags {
 
     private Flags() {}
@@ -15,6 +15,7 @@ public final class Flags {
         return MemberOptions.of((MemberConfig) Proxy.newProxyInstance(
                 MemberConfig.class.getClassLoader(),
                 new Class<?>[] {MemberConfig.class},
-                (proxy, method, arguments) -> flags.getOrDefault(method.getName(), method.getDefaultValue())));
+                (proxy, method, arguments) -> flags.getOrDefault(
+                        method.getName(), method.getName().equals("standalone") ? true : method.getDefaultValue())));
     }
 }

@@ -123,6 +123,10 @@ final class CheckedConfiguration {
         for (String name : List.of("auto-compaction-retention", "auto-compaction-mode", "initial-cluster")) {
             values.computeIfPresent(name, (same, written) -> settings.value(name));
         }
+        if (!settings.isExplicit("auto-compaction-retention")) {
+            // An empty value stands for the store's default.
+            values.remove("auto-compaction-retention", "0");
+        }
         if (settings.listsMembers()) {
             addListedDefaults();
         }
@@ -130,8 +134,7 @@ final class CheckedConfiguration {
 
     private void addListedDefaults() {
         try {
-            new ListedDefaults(settings).apply();
-            values.put("auto-compaction-retention", settings.text("auto-compaction-retention"));
+            new ListedDefaults(settings).advertise();
             for (String name : List.of("initial-advertise-peer-urls", "advertise-client-urls")) {
                 values.put(name, settings.list(name).toArray(new String[0]));
             }

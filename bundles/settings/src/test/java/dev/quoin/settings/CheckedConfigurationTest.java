@@ -30,7 +30,7 @@ final class CheckedConfigurationTest {
 
         assertThat(checked.errors()).isEmpty();
         assertThat(checked.values())
-                .containsEntry("auto-compaction-retention", "auto")
+                .doesNotContainKey("auto-compaction-retention")
                 .containsEntry("advertise-client-urls", new String[] {"http://a.test:2379"});
         assertThat(check("member", Map.of("members", "a=http://a.test:2380")).errors())
                 .singleElement()

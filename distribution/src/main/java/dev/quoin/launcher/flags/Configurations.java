@@ -4,6 +4,7 @@ import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,8 +20,8 @@ final class Configurations {
     /** The letters of {@code flags.txt}. */
     static final Map<String, String> PIDS = Map.of("m", MEMBER, "e", ENDPOINT);
 
-    /** Passed on only if it is given, because the member then counts entries as etcd does, and otherwise goes by their size. */
-    private static final String CATCH_UP_ENTRIES = "snapshot-catchup-entries";
+    /** Passed on only if they are given. The member otherwise goes by the size of its entries, and by its store's default retention. */
+    private static final Set<String> ONLY_IF_GIVEN = Set.of("snapshot-catchup-entries", "auto-compaction-retention");
 
     private final Settings settings;
 
@@ -33,7 +34,7 @@ final class Configurations {
         Map<String, Map<String, Object>> configurations = new TreeMap<>();
         for (Flag flag : settings.table().all()) {
             if (!settings.isSettled(flag)
-                    || (flag.name().equals(CATCH_UP_ENTRIES) && !settings.isExplicit(CATCH_UP_ENTRIES))) {
+                    || (ONLY_IF_GIVEN.contains(flag.name()) && !settings.isExplicit(flag.name()))) {
                 continue;
             }
             for (Map.Entry<String, String> place : flag.places().entrySet()) {
@@ -42,6 +43,7 @@ final class Configurations {
                 put(configuration, flag, place.getValue());
             }
         }
+        configurations.computeIfAbsent(MEMBER, pid -> new TreeMap<>()).put(Launch.STANDALONE, true);
         return configurations;
     }
 

@@ -16,6 +16,9 @@ import java.util.Properties;
 
 /** Turns arguments and environment variables into a validated {@link Plan}, or into a message and an exit status. */
 public final class Launch {
+    /** The key of the member's configuration that says that it runs neither in an application nor in an OSGi container. */
+    public static final String STANDALONE = "standalone";
+
     /** Everything needed to start a framework. {@code logging} configures the log inside the framework. */
     public record Plan(
             Settings settings,

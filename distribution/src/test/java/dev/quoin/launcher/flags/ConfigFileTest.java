@@ -249,7 +249,7 @@ class ConfigFileTest {
                 wal-dir:
                 """);
         assertThat(launched.configuration(Configurations.MEMBER))
-                .containsEntry("auto-compaction-retention", "0")
+                .doesNotContainKey("auto-compaction-retention")
                 .containsEntry("auto-compaction-mode", "periodic")
                 .containsEntry("initial-cluster-state", "new");
         assertThat(launched.settings().list("listen-client-urls")).containsExactly("http://localhost:2379");

@@ -34,7 +34,7 @@ class ConfigurationsTest {
                 .containsEntry("quota-backend-bytes", -1L)
                 .containsEntry("data-dir", "d")
                 .containsEntry("storage-backend", "")
-                .containsEntry("auto-compaction-retention", "0");
+                .doesNotContainKey("auto-compaction-retention");
     }
 
     @Test
@@ -94,7 +94,7 @@ class ConfigurationsTest {
                 .containsEntry("max-request-bytes", 1536L << 10)
                 .containsEntry("max-txn-ops", 128L)
                 .containsEntry("quota-backend-bytes", 0L)
-                .containsEntry("auto-compaction-retention", "0")
+                .containsEntry(Launch.STANDALONE, true)
                 .containsEntry("unsafe-no-fsync", false);
     }
 

@@ -36,7 +36,6 @@ class MemberListFlagsTest {
                                 "listen-client-urls")
                         .flatMap(flag -> settings.list(flag).stream()))
                 .containsExactly(own, listenPeer, client, listenClient);
-        assertThat(settings.text("auto-compaction-retention")).isEqualTo("auto");
         assertThat(settings.text("initial-cluster")).isEmpty();
     }
 
@@ -49,6 +48,17 @@ class MemberListFlagsTest {
         Settings settings = Launched.with(directory, "--config-file=" + file).settings();
         assertThat(settings.list("advertise-client-urls")).containsExactly("http://b.test:2379");
         assertThat(settings.text("auto-compaction-retention")).isEqualTo("0");
+    }
+
+    /** etcd takes only the spelling {@code localhost} for an address, so this one is a name like any other. */
+    @ParameterizedTest
+    @CsvSource({"http://localhost:2382, 127.0.0.1", "http://192.0.2.1:2380, 0.0.0.0"})
+    void aNameThatLeadsToLoopbackIsOpenedOnlyThereUnlessAMemberIsElsewhere(String other, String address)
+            throws IOException {
+        Settings settings = Launched.with(directory, "--name=a", "--members=a=http://LocalHost:2380,b=" + other)
+                .settings();
+        assertThat(settings.list("listen-peer-urls")).containsExactly("http://" + address + ":2380");
+        assertThat(settings.list("listen-client-urls")).containsExactly("http://" + address + ":2379");
     }
 
     @Test

@@ -31,9 +31,7 @@ final class Copies {
                 "members",
                 listed.stream()
                         .map(machine -> machine.name() + "=" + machine.address().namedUrl())
-                        .toArray(String[]::new),
-                "auto$_$compaction$_$retention",
-                "auto");
+                        .toArray(String[]::new));
     }
 
     void start(IntSupplier delayMillis) {

@@ -8,6 +8,7 @@ final class MachineAddress {
     private String scheme = "http";
     private int moves;
     private boolean resolves = true;
+    private String certificateName = "";
 
     MachineAddress(String name) {
         this.name = name;
@@ -46,5 +47,14 @@ final class MachineAddress {
     boolean wasEverAt(List<String> urls) {
         return plain(urls).stream()
                 .anyMatch(url -> url.endsWith("://" + name + ":2380") || url.startsWith("http://" + name + "-"));
+    }
+
+    /** From now on its requests come with a peer certificate. */
+    void certify() {
+        certificateName = name;
+    }
+
+    String certificateName() {
+        return certificateName;
     }
 }

@@ -56,7 +56,9 @@ final class MachineRequests implements PeerRequests {
                     ask(target.member(), request, back);
                 } else if (target.search() != null && request.path().startsWith(PeerState.PATH)) {
                     back.accept(new PeerResponse(
-                            200, Map.of(), target.search().state().json().getBytes(UTF_8)));
+                            200,
+                            Map.of(),
+                            target.search().report(received(request)).getBytes(UTF_8)));
                 }
             });
         }
@@ -88,7 +90,11 @@ final class MachineRequests implements PeerRequests {
         return new IOException(here.name() + ": nobody answers at " + request.peerUrl());
     }
 
-    private static void ask(OpenedMember member, PeerRequest request, Consumer<PeerResponse> answered) {
+    private void ask(OpenedMember member, PeerRequest request, Consumer<PeerResponse> answered) {
+        member.answer(received(request), new Responder(answered));
+    }
+
+    private HttpRequest received(PeerRequest request) {
         Map<String, List<String>> headers = new HashMap<>();
         request.headers().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), List.of(value)));
         int query = request.path().indexOf('?');
@@ -100,9 +106,15 @@ final class MachineRequests implements PeerRequests {
                 parameters.put(pair.substring(0, equals), List.of(pair.substring(equals + 1)));
             }
         }
-        member.answer(
-                new HttpRequest(request.method(), path, parameters, headers, request.body(), "peer", "machine:1", ""),
-                new Responder(answered));
+        return new HttpRequest(
+                request.method(),
+                path,
+                parameters,
+                headers,
+                request.body(),
+                "peer",
+                "machine:1",
+                here.address().certificateName());
     }
 
     private record Responder(Consumer<PeerResponse> answered) implements HttpResponder {

@@ -96,7 +96,9 @@ final class OperatedCopies {
         return list;
     }
 
+    /** Only with peer certificates may the operator then restart the copies in any order. */
     void enableAuthentication() {
+        world.machines().forEach(machine -> machine.address().certify());
         new DistantCluster(world, () -> {}).enableAuthentication();
         authenticates = true;
     }

@@ -14,7 +14,8 @@ import java.util.Map;
  * @param listener the listener that received the request: {@code client}, {@code metrics} or {@code peer}
  * @param remoteAddress {@code host:port} of the caller
  * @param commonName common name of the client's verified certificate; empty if there is none, or if a proxy has
- *     forwarded the request, since the certificate is then the proxy's
+ *     forwarded the request, since the certificate is then the proxy's. On the listener {@code peer}, a certificate
+ *     without a common name is named by its serial number
  */
 @SuppressWarnings("ArrayRecordComponent") // the body is handed through, never compared
 public record HttpRequest(

@@ -67,7 +67,9 @@ final class Router {
                             head,
                             site.listener(),
                             transport.channel().remoteAddress(),
-                            ClientCertificates.commonName(transport.session()));
+                            site.listener().equals("peer")
+                                    ? ClientCertificates.peerName(transport.session())
+                                    : ClientCertificates.commonName(transport.session()));
         } catch (IllegalArgumentException e) {
             return null;
         }

@@ -89,6 +89,15 @@ public final class ClientCertificates {
         return chain.isEmpty() ? "" : CertificateNames.commonName(chain.get(0));
     }
 
+    /** Returns a name for the client's certificate even if that has no common name, or the empty string if there is no certificate. */
+    public static String peerName(@Nullable SSLSession session) {
+        List<X509Certificate> chain = session == null ? List.of() : chain(session);
+        String name = commonName(session);
+        return chain.isEmpty() || !name.isEmpty()
+                ? name
+                : "serial " + chain.get(0).getSerialNumber().toString(16);
+    }
+
     private static Set<BigInteger> serials(Path file) throws TlsFilesException {
         Set<? extends X509CRLEntry> entries =
                 PemFile.read(file).revocationList().getRevokedCertificates();

@@ -11,6 +11,7 @@ import dev.quoin.server.membership.ConfChangeRules;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.PeerUrls;
 import dev.quoin.server.service.MemberContext;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +41,8 @@ final class Admissions {
     boolean answer(HttpRequest request, HttpResponder responder) {
         switch (request.path()) {
             case PeerState.PATH -> report(request, responder);
-            case PeerSurvey.JOIN_PATH -> respond(request, responder, this::admit);
+            case PeerSurvey.JOIN_PATH ->
+                respond(request, responder, newcomer -> admit(newcomer, OwnState.isCertified(request)));
             case PeerSurvey.REACH_PATH -> respond(request, responder, this::reach);
             default -> {
                 return false;
@@ -53,7 +55,7 @@ final class Admissions {
         if (!Responses.refusedMethod(request, responder)) {
             String id = request.parameter("id");
             long asker = id.matches("[0-9a-f]{1,16}") ? Long.parseUnsignedLong(id, 16) : 0;
-            responder.respond(PeerSurvey.OK, Responses.JSON, own.get(asker).json());
+            responder.respond(PeerSurvey.OK, Responses.JSON, own.report(request, asker));
         }
     }
 
@@ -91,20 +93,27 @@ final class Admissions {
     }
 
     /** The read lets this member apply all earlier changes before it decides. */
-    private CompletableFuture<Void> admit(PeerState newcomer) {
+    private CompletableFuture<Void> admit(PeerState newcomer, boolean isCertified) {
         if (!own.get(member.id()).admits()) {
             return PeerSurvey.refusal(member.options().name() + " does not serve as a voter with --members");
         }
         return own.ask(Stream.concat(own.allUrls().stream(), urlsOf(newcomer).stream())
                         .toList())
-                .thenCompose(answers -> actions.confirmQuorum().thenCompose(done -> decide(newcomer, answers)));
+                .thenCompose(
+                        answers -> actions.confirmQuorum().thenCompose(done -> decide(newcomer, isCertified, answers)));
     }
 
-    private CompletableFuture<Void> decide(PeerState newcomer, List<Answer> answers) {
+    private CompletableFuture<Void> decide(PeerState newcomer, boolean isCertified, List<Answer> answers) {
         Membership membership = member.membership();
         ConfChangeRules rules =
                 new ConfChangeRules(membership, member.options().cluster().maxLearners());
-        Set<Fact> facts = rules.takesLearner() ? Set.of(Fact.ROOM_FOR_LEARNER) : Set.of();
+        Set<Fact> facts = EnumSet.noneOf(Fact.class);
+        if (rules.takesLearner()) {
+            facts.add(Fact.ROOM_FOR_LEARNER);
+        }
+        if (isCertified) {
+            facts.add(Fact.NEWCOMER_CERTIFIED);
+        }
         Step step = Planner.next(own.view(membership.members(), answers, facts, newcomer));
         return step instanceof Step.Wait ? PeerSurvey.refusal(step.problem()) : actions.take(step);
     }

@@ -94,14 +94,23 @@ final class Advice {
     }
 
     static Step lostQuorum(List<PeerState> survivors, String loss) {
-        PeerState newest = Collections.max(
-                survivors,
+        PeerState newest = newest(survivors);
+        return Obstacle.LOST_QUORUM.with(
+                loss, path(newest, DataLayout.FORCE_REQUEST), names(List.of(newest)), sides(survivors));
+    }
+
+    static Step called(List<PeerState> callers) {
+        PeerState newest = newest(callers);
+        return Obstacle.CALLED.with(sides(callers), path(newest, DataLayout.FORCE_REQUEST), names(List.of(newest)));
+    }
+
+    private static PeerState newest(List<PeerState> members) {
+        return Collections.max(
+                members,
                 Comparator.comparingLong(PeerState::revision)
                         .thenComparingLong(state -> state.details().logTerm())
                         .thenComparingLong(state -> state.details().logIndex())
                         .thenComparing(PeerState::name, Comparator.reverseOrder()));
-        return Obstacle.LOST_QUORUM.with(
-                loss, path(newest, DataLayout.FORCE_REQUEST), names(List.of(newest)), sides(survivors));
     }
 
     static String removal(Mode mode, Removal removal) {

@@ -114,7 +114,7 @@ public final class AutomaticMembership {
      * opens, because the peers would send this process the other one's messages, and would count its vote twice.
      */
     public void checkStart() throws IOException, BootException {
-        if (!isActive() || member.options().cluster().forceNewCluster()) {
+        if (!isActive() || (member.options().cluster().forceNewCluster() && logged.size() == 1)) {
             return;
         }
         Stream<String> urls =
@@ -180,6 +180,13 @@ public final class AutomaticMembership {
         return admissions.answer(request, responder);
     }
 
+    /** Returns whether this member has {@code --members}, and its cluster was founded with that flag. Call it once it has caught up. */
+    public boolean isFoundedFromList() {
+        return own.mode() == Mode.LIST
+                && (!own.get(member.id()).founders().isEmpty()
+                        || member.membership().hasOnlyDrawnIds());
+    }
+
     /** Returns whether the member looks after its own membership. */
     public boolean isActive() {
         return own.mode() != Mode.FLAGS;
@@ -226,16 +233,19 @@ public final class AutomaticMembership {
         return step instanceof Step.SetAside;
     }
 
-    /** The leader of another history with this member's IDs has sent a message. */
-    public void heardOtherLeader(ClusterMember leader, String what) {
+    /** A member of another history with this member's IDs has called. */
+    public void heardOtherCluster(ClusterMember sender, boolean leads, String what) {
+        Fact event = leads ? Fact.OTHER_LEADER : Fact.OTHER_MEMBER;
         if (own.mode() == Mode.LIST) {
-            own.set(Fact.OTHER_LEADER, true);
-        } else if (stepAfter(Fact.OTHER_LEADER, List.of()) instanceof Step.SetAside step && !givesUp.getAndSet(true)) {
+            if (leads) {
+                own.set(event, true);
+            }
+        } else if (stepAfter(event, List.of()) instanceof Step.SetAside step && !givesUp.getAndSet(true)) {
             pipeline.guard().stop();
             // The member may have taken writes alone, which no later departure must replace.
             String reason = DataLayout.GIVEN_UP + "\n" + what + ". " + step.problem() + ". The other side is ";
-            var unused = own.ask(leader.peerUrls())
-                    .thenCompose(answers -> actions.take(new Step.SetAside(reason + Advice.side(leader, answers))));
+            var unused = own.ask(sender.peerUrls())
+                    .thenCompose(answers -> actions.take(new Step.SetAside(reason + Advice.side(sender, answers))));
         }
     }
 

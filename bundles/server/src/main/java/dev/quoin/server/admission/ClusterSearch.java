@@ -1,5 +1,6 @@
 package dev.quoin.server.admission;
 
+import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.bootstrap.BootException;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterSearch {
     public static final long PAUSE_MILLIS = 250;
 
+    /** The rounds for which members that its list lacks can call, before this one founds a cluster. */
+    private static final int LISTENING_ROUNDS = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSearch.class);
 
     private final MemberOptions options;
@@ -36,7 +40,10 @@ public final class ClusterSearch {
     private final PeerSurvey survey;
     private final WaitLog log;
 
+    private final Callers callers = new Callers();
     private volatile PeerState state;
+    private volatile boolean tokenIsNeeded;
+    private long rounds;
     private volatile String waitingFor = "asking the listed members";
     private CompletableFuture<Void> admission = CompletableFuture.allOf();
 
@@ -56,9 +63,10 @@ public final class ClusterSearch {
         state = state(kept.isPresent() ? kept.getAsLong() : drawId(), 0);
     }
 
-    /** Returns what this member reports to the others. Any thread. */
-    public PeerState state() {
-        return state;
+    /** Returns the JSON with which this member answers a request for {@link PeerState#PATH}. Any thread. */
+    public String report(HttpRequest request) {
+        callers.called(request, state.listed());
+        return state.json(tokenIsNeeded);
     }
 
     /** Any thread. */
@@ -81,7 +89,8 @@ public final class ClusterSearch {
     }
 
     public CompletableFuture<List<PeerSurvey.Answer>> ask() {
-        return survey.ask(state.listed().values(), state.id());
+        return survey.ask(state.listed().values(), state)
+                .thenCombine(callers.ask(survey, state), (answers, done) -> answers);
     }
 
     /** Acts on the answers of {@link #ask}, and returns empty if another round is needed. */
@@ -89,7 +98,10 @@ public final class ClusterSearch {
         boolean hasSetAside = dependencies.disk().list(options.directory().root()).stream()
                 .anyMatch(name -> name.equals(DataLayout.SET_ASIDE) || name.startsWith(ObsoleteData.GIVEN_UP));
         Set<Fact> facts = hasSetAside ? Set.of(Fact.HAS_SET_ASIDE) : Set.of();
-        View view = new View(View.Mode.LIST, state, facts, answers, id -> View.Link.NONE, List.of(), null);
+        View view = new View(
+                View.Mode.LIST, state, facts, answers, id -> View.Link.NONE, List.of(), callers.states(), null);
+        tokenIsNeeded = ClusterToken.isNeededBy(answers, state.token());
+        rounds++;
         if (!view.states(PeerState::hasData).isEmpty()) {
             state = state(state.id(), 0);
         }
@@ -97,6 +109,11 @@ public final class ClusterSearch {
         String problem = step.problem();
         if (step instanceof Step.Begin begin) {
             if (begin.place().founds()) {
+                if (rounds <= LISTENING_ROUNDS
+                        && view.states(PeerState::hasData).isEmpty()) {
+                    state = state(state.id(), begin.place().cluster().id());
+                    return Optional.empty();
+                }
                 state = state(state.id(), begin.place().cluster().id());
                 LOG.info("all listed members have reported that they have no data; bootstrapping a new cluster");
             }
@@ -132,6 +149,7 @@ public final class ClusterSearch {
         return new PeerState(
                 new ClusterMember(id, options.advertisePeerUrls(), true, options.name(), List.of()),
                 options.initialClusterToken(),
+                "",
                 PeerState.Phase.EMPTY,
                 0,
                 proposedClusterId,

@@ -9,6 +9,10 @@ enum Obstacle {
     DATA_SET_ASIDE("no listed member has data, but {0} or {1} has. To go on with that data, stop this member, put that"
             + " directory in the place of the directory member, and delete snap/departure in it. To begin an empty"
             + " cluster, move it away"),
+    CALLED(
+            "its --members lacks members that have data and list it: {0}. So it has probably lost its disk, and begins no"
+                    + " second cluster. Restart it with their --members. If their cluster has lost its quorum, also run"
+                    + " 'touch {1}' on {2}, which has the newest data. To begin an empty cluster, stop them, and restart this member"),
     NO_CONSENT("a new cluster lacks the consent of {0}; check that all have the same --members, and reach each other"),
     TWO_HISTORIES("the listed members belong to different clusters: {0}. Their pages /readyz say how to choose one"),
     NO_QUORUM_LISTED("this member's --members does not name a quorum of the cluster of {0}, so that may be another"
@@ -27,6 +31,10 @@ enum Obstacle {
             + " it out of --members"),
     UNREACHABLE("{0} cannot reach this member at {1}"),
     UNKNOWN_ID("its ID is no member's"),
+    NOT_TRUSTED(
+            "the cluster has authentication, and gives its data only to a member that a majority of the voters list, or"
+                    + " that has a peer certificate. Restart the voters with a --members that has {0}, or turn on TLS with client"
+                    + " certificates between the members"),
     NO_MAJORITY("a majority of the voters must run with a --members that lists this member's name and URL"),
     NOT_REPLACED(
             "{0} has this member's name or peer URL. It is replaced when it has been silent for 30 s, a majority of"

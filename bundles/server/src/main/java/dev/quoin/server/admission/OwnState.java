@@ -1,7 +1,9 @@
 package dev.quoin.server.admission;
 
 import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.raft.LogPosition;
+import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.common.admission.Silences;
 import dev.quoin.server.admission.PeerSurvey.Answer;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a running member's {@link PeerState} and its {@link View}, and holds what it remembers for them. Any thread. */
 final class OwnState {
+    private static final String V2_AUTH_ENABLED = "/2/enabled";
+
     private final MemberContext member;
     private final AuthStore auth;
     private final List<Fork> forks;
@@ -44,6 +48,12 @@ final class OwnState {
     private volatile List<PeerState> apartFrom = List.of();
     private volatile List<Answer> answers = List.of();
     private final List<ClusterMember> joining;
+    private final Callers callers = new Callers();
+
+    /** For each member that has sent a request, whether one came with a verified peer certificate. */
+    private final Map<Long, Boolean> certified = new ConcurrentHashMap<>();
+
+    private volatile boolean tokenIsNeeded;
 
     /** Listing a large v2 directory is expensive, so that is done only until it has succeeded. */
     private volatile boolean hadV2Data;
@@ -95,6 +105,10 @@ final class OwnState {
     /** Keeps the answers for the next views. They end the silence of each member that is heard, and prolong that of the others. */
     void answered(List<Answer> latest) {
         answers = latest;
+        if (!latest.isEmpty()) {
+            tokenIsNeeded = ClusterToken.isNeededBy(latest, member.options().initialClusterToken());
+        }
+        certified.keySet().removeIf(id -> member.membership().member(id) == null);
         set(Fact.ASKED_SINCE_CAUGHT_UP, has(Fact.CAUGHT_UP));
         View view = view(Set.of());
         view.members(view::hears).forEach(heard -> silences.answered(heard.id()));
@@ -109,7 +123,24 @@ final class OwnState {
         set(Fact.OTHER_LEADER, false);
     }
 
-    /** Returns the state that this member reports to the member {@code asker}. */
+    /** Returns the JSON with which this member answers the request of the process {@code asker}. */
+    String report(HttpRequest request, long asker) {
+        PeerState state = get(asker);
+        if (state.member(asker) != null) {
+            certified.merge(asker, isCertified(request), Boolean::logicalOr);
+        } else if (mode() == Mode.LIST
+                && WriteCounters.NEW.isAtLeast(state.details().writes())) {
+            callers.called(request, listed);
+        }
+        return state.json(tokenIsNeeded);
+    }
+
+    /** On the peer port, every verified certificate has a name. */
+    static boolean isCertified(HttpRequest request) {
+        return !request.commonName().isEmpty();
+    }
+
+    /** Returns this member's state for the member {@code asker}. */
     PeerState get(long asker) {
         return get(asker, member.membership().members());
     }
@@ -122,11 +153,12 @@ final class OwnState {
         return new PeerState(
                 new ClusterMember(member.id(), options.advertisePeerUrls(), learner, options.name(), List.of()),
                 options.initialClusterToken(),
+                "",
                 has(Fact.ADMITS) && !learner ? PeerState.Phase.ADMITTING : PeerState.Phase.RUNNING,
                 process,
                 member.clusterId(),
                 membership.clusterVersion(),
-                member.loop().leader(),
+                leader(learner),
                 members,
                 founders,
                 membership.removal(asker),
@@ -141,6 +173,12 @@ final class OwnState {
                         options.directory().forceRequest().toAbsolutePath().toString(),
                         has(Fact.HAS_SERVED),
                         true));
+    }
+
+    /** A learner holds no election, so Raft lets it name a leader that has long been gone. */
+    private long leader(boolean isLearner) {
+        long leader = member.loop().leader();
+        return isLearner && member.transport().activeSince(leader) == 0 ? 0 : leader;
     }
 
     WriteCounters writes() {
@@ -158,7 +196,11 @@ final class OwnState {
     }
 
     CompletableFuture<List<Answer>> ask(List<String> urls) {
-        return survey.ask(urls, member.id());
+        return survey.ask(urls, get(member.id()));
+    }
+
+    CompletableFuture<Void> askCallers() {
+        return callers.ask(survey, get(member.id()));
     }
 
     /** Returns the view of the last answers. A member that is joining goes by the members that it found, until its log has it. */
@@ -178,6 +220,9 @@ final class OwnState {
         if (member.dependencies().discovery().replaces()) {
             all.add(Fact.HAS_JOIN_REPLACE);
         }
+        if (authenticates()) {
+            all.add(Fact.AUTHENTICATES);
+        }
         Map<Long, Link> links = new HashMap<>();
         members.forEach(each -> links.put(each.id(), link(each.id())));
         return new View(
@@ -187,7 +232,15 @@ final class OwnState {
                 heard,
                 id -> links.computeIfAbsent(id, this::link),
                 apartFrom,
+                callers.states(),
                 newcomer);
+    }
+
+    private boolean authenticates() {
+        V2Node v2 = member.tree().peek(V2_AUTH_ENABLED);
+        return auth.state().enabled()
+                || member.options().auth().clientCertAuth()
+                || (v2 != null && "true".equals(v2.value()));
     }
 
     private Link link(long id) {
@@ -196,6 +249,7 @@ final class OwnState {
                 isOwn || member.transport().activeSince(id) != 0,
                 !isOwn && member.transport().isReachedBy(id),
                 silent.getOrDefault(id, Duration.ZERO),
-                member.membership().removal(id));
+                member.membership().removal(id),
+                !certified.getOrDefault(id, true));
     }
 }

@@ -3,6 +3,7 @@ package dev.quoin.server.admission;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonObject;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a process reports about itself at {@link #PATH} on its peer port, also before it has data.
  *
- * @param token its {@code --initial-cluster-token}
+ * @param token its {@code --initial-cluster-token}. Another process's is empty, unless {@link ClusterToken} allows it
+ * @param tokenHash what stands for the token between members. It is empty in the member's own state, and from release 1.5.0
  * @param process distinguishes two processes that have the same member ID
  * @param clusterId in the phase {@code EMPTY}, the cluster that it is prepared to bootstrap, or 0
  * @param founders the members with which it has bootstrapped its cluster from {@code --members}, if it has
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record PeerState(
         ClusterMember self,
         String token,
+        String tokenHash,
         Phase phase,
         long process,
         long clusterId,
@@ -102,6 +105,7 @@ public record PeerState(
     public PeerState {
         // Gson passes null for a missing field.
         Stream.of(self.name(), token, phase, clusterVersion, removal).forEach(Objects::requireNonNull);
+        tokenHash = Objects.requireNonNullElse(tokenHash, "");
         members = List.copyOf(members);
         founders = List.copyOf(founders);
         details = Objects.requireNonNullElse(details, Details.NONE);
@@ -117,8 +121,12 @@ public record PeerState(
         }
     }
 
-    public String json() {
-        return GSON.toJson(this);
+    /** Returns this member's own state for others. See {@link ClusterToken#isNeededBy}. */
+    String json(boolean tokenIsNeeded) {
+        JsonObject json = GSON.toJsonTree(this).getAsJsonObject();
+        json.addProperty("token", ClusterToken.shown(token, tokenIsNeeded));
+        json.addProperty("tokenHash", ClusterToken.hash(token, id()));
+        return GSON.toJson(json);
     }
 
     long id() {
@@ -151,8 +159,21 @@ public record PeerState(
         return members.stream().filter(member -> !member.learner()).toList();
     }
 
+    boolean hasVoterAt(List<String> urls) {
+        return voters().stream().anyMatch(voter -> urls.stream().anyMatch(url -> Addresses.has(voter, url)));
+    }
+
+    boolean wasForced() {
+        return details.forks().stream().anyMatch(fork -> !fork.leftBehind().isEmpty());
+    }
+
     boolean hasData() {
         return phase != Phase.EMPTY;
+    }
+
+    /** Returns whether no client has changed its data. Only a member that has caught up can know that. */
+    boolean isUnwritten() {
+        return isCaughtUp() && WriteCounters.NEW.isAtLeast(details.writes());
     }
 
     boolean leads() {

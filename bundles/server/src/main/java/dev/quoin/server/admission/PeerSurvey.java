@@ -46,12 +46,14 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
     /** The outcome at one URL. {@code failure} says why there is no state. */
     public record Answer(String url, Kind kind, @Nullable PeerState state, String failure) {}
 
-    /** Asks each URL for its {@link PeerState}, which has the {@link PeerState#removal} of the member {@code subject}. It never fails. */
-    CompletableFuture<List<Answer>> ask(Collection<String> urls, long subject) {
-        String path = PeerState.PATH + "?id=" + MemberIds.hex(subject);
+    /** Asks each URL for its {@link PeerState}, which has the {@link PeerState#removal} of the asking member. It never fails. */
+    CompletableFuture<List<Answer>> ask(Collection<String> urls, PeerState own) {
+        String path = PeerState.PATH + "?id=" + MemberIds.hex(own.id());
+        String caller = own.hasData() ? own.listedUrl() : null;
+        Map<String, String> headers = caller == null ? Map.of() : Map.of(Callers.HEADER, caller);
         List<CompletableFuture<Answer>> answers = urls.stream()
                 .distinct()
-                .map(url -> peers.send(PeerRequest.get(url, path, timeout))
+                .map(url -> peers.send(new PeerRequest(url, "GET", path, headers, new byte[0], timeout))
                         .thenApply(response -> read(url, response))
                         .exceptionally(failure -> new Answer(url, Kind.SILENT, null, text(failure))))
                 .toList();
@@ -65,8 +67,8 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
         List<String> refusals = new CopyOnWriteArrayList<>();
         for (String url : urls) {
             // The other member asks the others, confirms its quorum, and makes a change.
-            PeerRequest request =
-                    new PeerRequest(url, "POST", path, Map.of(), own.json().getBytes(UTF_8), timeout.multipliedBy(4));
+            PeerRequest request = new PeerRequest(
+                    url, "POST", path, Map.of(), own.json(false).getBytes(UTF_8), timeout.multipliedBy(4));
             granted = granted.thenCompose(done -> done
                     ? CompletableFuture.completedFuture(true)
                     : peers.send(request).handle((response, failure) -> {

@@ -26,6 +26,7 @@ final class Planner {
                 .or(() -> departure(view))
                 .or(() -> secondProcess(view))
                 .or(() -> forceRequest(view))
+                .or(() -> formerCluster(view))
                 .or(() -> otherHistory(view))
                 .orElseGet(() -> withinHistory(view));
     }
@@ -52,7 +53,7 @@ final class Planner {
         boolean replaces = view.mode() != Mode.FLAGS && view.has(Fact.HAS_JOIN_REPLACE);
         if (view.has(Fact.LOG_OUTDATED) && (replaces || view.mode() == Mode.LIST)) {
             return setAside("the data directory is older than what this member has acknowledged to the leader");
-        } else if (view.has(Fact.OTHER_LEADER)
+        } else if ((view.has(Fact.OTHER_LEADER) || (view.has(Fact.OTHER_MEMBER) && own.isUnwritten()))
                 && view.mode() != Mode.LIST
                 && own.leads()
                 && own.voters().size() == 1) {
@@ -126,6 +127,25 @@ final class Planner {
         }
         return Optional.of(
                 view.has(Fact.NOTHING_APPLIED) ? new Step.DropForce("this member has no data yet") : new Step.Force());
+    }
+
+    /** D10. The member has lost its disk, and has founded a cluster before the followers of its former self called. */
+    private static Optional<Step> formerCluster(View view) {
+        PeerState own = view.own();
+        List<PeerState> followers = view.callers().stream()
+                .filter(caller -> caller.clusterId() != own.clusterId()
+                        && caller.hasVoterAt(own.self().peerUrls()))
+                .toList();
+        if (followers.isEmpty()
+                || !own.isUnwritten()
+                || !own.leads()
+                || own.voters().size() > 1) {
+            return Optional.empty();
+        }
+        String reason = Advice.called(followers).problem();
+        return view.has(Fact.QUIET) && own.details().appliedAll()
+                ? setAside(reason)
+                : Optional.of(new Step.StandApart(reason, null));
     }
 
     /** D10, D11. */

@@ -26,6 +26,9 @@ final class Rounds {
     static final long TICK_MILLIS = 100;
     static final long ROUND_MILLIS = 1_000;
 
+    /** A learner that reaches no voter calls more often, so that a voter that returns without its data hears of it in time. */
+    private static final long CUT_OFF_ROUND_MILLIS = 2 * TICK_MILLIS;
+
     private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
 
     private final MemberContext member;
@@ -41,6 +44,7 @@ final class Rounds {
     private Class<?> lastStep = Step.class;
     private volatile String lastFailure = "";
     private boolean settled;
+    private volatile boolean cutOff;
     private Step imposed = new Step.Serve();
 
     /** {@code decided} says that the member has caught up and has been judged since, and {@code problem} why it is not ready. */
@@ -59,7 +63,7 @@ final class Rounds {
     }
 
     void tick() {
-        pipeline.timer().after(status.problem().isEmpty() ? ROUND_MILLIS : TICK_MILLIS, this::tick);
+        pipeline.timer().after(status.problem().isEmpty() && !cutOff ? ROUND_MILLIS : TICK_MILLIS, this::tick);
         check();
     }
 
@@ -85,7 +89,11 @@ final class Rounds {
         enforce(step, Advice.warning(view));
         log.waitingFor(status.problem());
         long now = member.clock().nanos();
-        boolean isDue = TimeUnit.NANOSECONDS.toMillis(now - roundNanos) > ROUND_MILLIS - TICK_MILLIS;
+        cutOff = view.mode() == Mode.LIST
+                && view.own().self().learner()
+                && view.voters(voter -> view.link(voter).connected()).isEmpty();
+        long pause = cutOff ? CUT_OFF_ROUND_MILLIS : ROUND_MILLIS;
+        boolean isDue = TimeUnit.NANOSECONDS.toMillis(now - roundNanos) > pause - TICK_MILLIS;
         boolean isNew = step.getClass() != lastStep || own.has(Fact.CAUGHT_UP) != own.has(Fact.ASKED_SINCE_CAUGHT_UP);
         if (round.isDone() && (isDue || isNew)) {
             roundNanos = now;
@@ -103,7 +111,8 @@ final class Rounds {
         boolean isInDoubt = !facts.isEmpty() || (before.own().leader() != 0 && Planner.isReportedRemoved(before));
         CompletableFuture<Void> read = isInDoubt ? actions.confirmQuorum() : completedFuture(null);
         return read.handle((done, failure) -> failure != null && facts.add(Fact.NO_QUORUM))
-                .thenCompose(failed -> own.ask(settled && !isInDoubt ? List.of() : urlsToAsk(before)))
+                .thenCompose(failed -> own.askCallers())
+                .thenCompose(asked -> own.ask(settled && !isInDoubt ? List.of() : urlsToAsk(before)))
                 .thenCompose(answers -> conclude(before, answers, facts));
     }
 

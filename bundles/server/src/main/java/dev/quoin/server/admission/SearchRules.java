@@ -53,8 +53,14 @@ final class SearchRules {
                 founders.add(new ClusterMember(state.id(), List.of(answer.url()), false, name, List.of()));
             }
         }
+        // A list alone is no evidence, since it may be mistaken. A force has removed the former self, but not the list.
+        List<PeerState> callers = view.callers().stream()
+                .filter(caller -> caller.hasVoterAt(own.self().peerUrls()) || caller.wasForced())
+                .toList();
         if (!silent.isEmpty()) {
             return Obstacle.LISTED_MEMBER_SILENT.with(String.join("; ", silent));
+        } else if (!callers.isEmpty()) {
+            return Advice.called(callers);
         } else if (view.has(Fact.HAS_SET_ASIDE)) {
             return Obstacle.DATA_SET_ASIDE.with(
                     Advice.path(own, DataLayout.SET_ASIDE), Advice.path(own, ObsoleteData.GIVEN_UP) + "*");

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param answers what was heard at each URL. An answer that does not count is turned into silence here
  * @param links what the member knows of another one by its ID
  * @param apartFrom the last answers of the members that it stands apart from
+ * @param callers the members with data that list this one and have called it, and that its own list lacks
  * @param newcomer the member that asks to join, if one does
  */
 record View(
@@ -33,6 +34,7 @@ record View(
         List<Answer> answers,
         LongFunction<Link> links,
         List<PeerState> apartFrom,
+        List<PeerState> callers,
         @Nullable PeerState newcomer) {
 
     /** The member has {@code --members}, {@code --join}, or only etcd's flags. */
@@ -70,18 +72,28 @@ record View(
         /** A linearizable read has just failed. */
         NO_QUORUM,
         ROOM_FOR_LEARNER,
+        /** Clients need a password or a certificate. */
+        AUTHENTICATES,
+        /** The newcomer has asked over a connection whose client certificate was verified. */
+        NEWCOMER_CERTIFIED,
         /** Another member has refused its connection as that of a removed member. */
         REFUSED,
         REMOVED,
         /** Its log lacks entries that it has acknowledged. */
         LOG_OUTDATED,
         /** The leader of another history with its IDs has just sent it a message. */
-        OTHER_LEADER
+        OTHER_LEADER,
+        /** Any member of such a history has just called it. */
+        OTHER_MEMBER
     }
 
-    /** Whether this member has a connection to another one, whether that one has dialed it, and for how long it has been silent. */
-    record Link(boolean connected, boolean dialsIn, Duration silence, Removal removal) {
-        static final Link NONE = new Link(false, false, Duration.ZERO, Removal.NONE);
+    /**
+     * Whether this member has a connection to another one, whether that one has dialed it, and for how long it has been silent.
+     *
+     * @param lacksCertificate whether it has sent requests, and none of them with a verified peer certificate
+     */
+    record Link(boolean connected, boolean dialsIn, Duration silence, Removal removal, boolean lacksCertificate) {
+        static final Link NONE = new Link(false, false, Duration.ZERO, Removal.NONE, false);
     }
 
     View {
@@ -93,7 +105,7 @@ record View(
         PeerState other = answer.state();
         if (other == null) {
             return answer;
-        } else if (!other.token().equals(own.token())) {
+        } else if (!ClusterToken.isOf(other, own.token())) {
             return new Answer(answer.url(), Kind.STRANGER, null, "it has another --initial-cluster-token");
         }
         ClusterMember entry = other.hasData() && other.clusterId() != own.clusterId() ? null : own.member(other.id());

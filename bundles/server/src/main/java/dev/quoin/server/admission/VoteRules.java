@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The part of the {@link Planner} that gives and takes votes. Each step follows from the current members and lists, so a crash loses nothing. */
@@ -65,13 +66,24 @@ final class VoteRules {
         List<String> urls = newcomer.self().peerUrls();
         String listedUrl = newcomer.listedUrl();
         ClusterMember entry = view.own().member(newcomer.id());
-        if (urls.stream().noneMatch(url -> view.leadsTo(url, newcomer))) {
+        boolean isContradicted = view.answers().stream()
+                .map(PeerSurvey.Answer::state)
+                .anyMatch(state -> state != null
+                        && newcomer.isSameProcessAs(state)
+                        && !state.self().isAt(urls));
+        if (isContradicted || urls.stream().noneMatch(url -> view.leadsTo(url, newcomer))) {
             return Obstacle.UNREACHABLE.with(view.own().name(), String.join(",", urls));
         } else if (listedUrl != null && !view.leadsTo(listedUrl, newcomer)) {
             return Obstacle.UNREACHABLE.with(view.own().name(), listedUrl);
         } else if (entry == null
                 && (newcomer.hasData() || view.link(newcomer.self()).removal() != Removal.NONE)) {
             return Obstacle.UNKNOWN_ID.with();
+        } else if (entry == null
+                && view.has(Fact.AUTHENTICATES)
+                && !view.has(Fact.NEWCOMER_CERTIFIED)
+                && !isListed(view, newcomer)) {
+            return Obstacle.NOT_TRUSTED.with(
+                    newcomer.name() + "=" + Objects.requireNonNullElse(listedUrl, urls.get(0)));
         }
         return replacement(view, newcomer)
                 .or(() -> removal(view).filter(Step.Remove.class::isInstance))
@@ -103,6 +115,9 @@ final class VoteRules {
                     isUnwanted && (isLost(view, member) || drops(view, member, member)) && canSpare(view, member);
             if (replacement.isPresent()) {
                 return replacement;
+            } else if (isUntrusted(view, member)) {
+                return Optional.of(new Step.Remove(
+                        member, "the cluster has authentication, and it is neither listed nor has a peer certificate"));
             } else if (goes && member.id() == view.own().id()) {
                 own = new Step.HandOver();
             } else if (goes) {
@@ -113,6 +128,17 @@ final class VoteRules {
             }
         }
         return Optional.ofNullable(own);
+    }
+
+    /** V4. It has joined while authentication was off. A voter that is merely silent is no evidence against it. */
+    private static boolean isUntrusted(View view, ClusterMember member) {
+        return view.has(Fact.AUTHENTICATES)
+                && hasJoinedByItself(member)
+                && view.link(member).lacksCertificate()
+                && view.stateOf(member)
+                        .filter(state -> 2 * against(view, state).size()
+                                >= view.own().voters().size())
+                        .isPresent();
     }
 
     /** V5. */
@@ -178,9 +204,13 @@ final class VoteRules {
     }
 
     private static boolean isUnlisted(View view, PeerState learner) {
-        List<ClusterMember> against = view.voters(voter ->
+        return !against(view, learner).isEmpty() && !isListed(view, learner);
+    }
+
+    /** Returns the voters that run with a list that lacks a learner's name and URL. */
+    private static List<ClusterMember> against(View view, PeerState learner) {
+        return view.voters(voter ->
                 view.listOf(voter).filter(list -> !lists(view, list, learner)).isPresent());
-        return !against.isEmpty() && !isListed(view, learner);
     }
 
     static List<ClusterMember> namesakes(View view, PeerState learner) {

@@ -6,7 +6,7 @@
  * admission to the voter that decides it.
  *
  * <p>Members ask each other for their {@code PeerState}. An answer counts only if its token is the member's own, and its name or its IDs
- * are those of the entry that was asked. Any other answer is silence. {@code Planner} takes a {@code View} of the answers, and returns one
+ * are those of the entry that was asked. Any other answer is silence. {@code ClusterToken} keeps the token out of the answers. {@code Planner} takes a {@code View} of the answers, and returns one
  * {@code Step} without any I/O. {@code Histories} tells it how two members' data is related. {@code ClusterSearch}, {@code Rounds} and
  * {@code Admissions} collect the views, {@code Actions} carries out the steps, and only {@code ObsoleteData} moves data.
  *
@@ -16,7 +16,8 @@
  * A member without data (SearchRules)
  * N1  another process with its name answers at its listed URL         wait
  * N2  no answer has data, and a listed member is silent               wait
- * N3  no answer has data, but it has set aside or given up data       wait
+ * N3  no answer has data, but its former follower calls, or it has    wait
+ *     set aside or given up data
  * N4  all report that they have no data                               propose a cluster; begin when all propose the same
  * N5  the answers have two histories, and neither is the chosen one   wait
  * N6  its ID has served before, or was removed                        draw another ID
@@ -31,12 +32,14 @@
  * D2  it was just restored, and a cluster has its IDs and other data  refuse to start
  * D3  its log is older than what it has acknowledged                  set the data aside if it may join again
  * D4  it has no list, votes alone, and another history's leader calls set the data aside, where nothing replaces it
+ *     or, before its first write, any member of that history
  * D5  it was removed as it left or joined, and may join again         set the data aside
  * D6  V2 to V4 have removed it, and its own list has its name         set the data aside
  * D7  it was removed otherwise, as by a client's request              stop, and say why
  * D8  a copy of it runs, and it is the second of the two              start again, and then set the data aside
  * D9  an operator asks it to continue alone                           do so if no leader can be found
  * D10 another history has all of its writes, and prevails             stop serving, and then set the data aside
+ *     or it votes alone, has no write, and its former follower calls
  * D11 there is another history, and its own lacks a listed majority   stand apart; after a force, go on admitting
  * D12 its voters are no majority of the list, and it has not asked    ask before it serves
  * D13 it has no leader, and a voter may be gone for good              wait, and name the member to force
@@ -49,11 +52,12 @@
  * D20 otherwise                                                       serve
  * A report of its removal counts only if no quorum counts on it.
  *
- * A voter that a newcomer or a learner asks (VoteRules). Authentication plays no part: it does not apply to the peer port
+ * A voter that a newcomer or a learner asks (VoteRules). With authentication, it trusts those that the majority lists or that have a peer certificate
  * V1  the newcomer does not answer at its URLs, or its ID is used up  refuse
+ *     or it is not trusted
  * V2  the majority lists it, and a silent member has its name or URL  remove that one: at once if it has both, else after 30 s
  * V3  the majority does not list a voter's name                       remove it if its own list lacks it too, or after 30 s of silence
- * V4  a learner has joined by itself                                  remove it if its own list lacks it, or after 30 s of silence
+ * V4  a learner has joined by itself                                  remove it if its own list lacks it, it is not trusted, or after 30 s of silence
  * V5  it is a learner that has caught up                              promote it if the majority lists it, and no voter has its name
  * V6  another learner is about to vote, or a former self has its URL  refuse for now
  * V7  there is room for a learner, or all members take one more       add it as a learner

@@ -298,8 +298,8 @@ public final class EntryApplier implements Applier {
     }
 
     /**
-     * Applies the v3 forms of the cluster version, member attributes and downgrades; false for any other request. Like v2
-     * entries they are replayed from the {@code .snap} on.
+     * Applies the v3 forms of the cluster version, member attributes and downgrades, which like v2 entries are replayed from the
+     * {@code .snap} on, and the record of the default retention; false for any other request.
      */
     static boolean applyMembership(Membership membership, StoreTxn txn, InternalRaftRequest request)
             throws IOException {
@@ -325,7 +325,7 @@ public final class EntryApplier implements Applier {
         } catch (V2Exception e) {
             throw new IOException("the v2 tree does not take a change of membership: " + e.getMessage(), e);
         }
-        return false;
+        return membership.defaultRetention().apply(txn, request);
     }
 
     static InternalRaftRequest parse(byte[] data) throws InvalidProtocolBufferException {

@@ -66,7 +66,11 @@ public @interface MemberConfig {
 
     String auto$_$compaction$_$mode() default "periodic";
 
-    String auto$_$compaction$_$retention() default "0";
+    /** Empty for the default that the store has recorded. */
+    String auto$_$compaction$_$retention() default "";
+
+    /** This is no flag. The launcher sets it, unless an application embeds the member. */
+    boolean standalone() default false;
 
     int compaction$_$batch$_$limit() default 1000;
 

@@ -62,8 +62,13 @@ public record MemberOptions(
 
     public record Limits(int maxRequestBytes, long warningApplyMillis) {}
 
-    /** The mode and retention of automatic compaction, and the batch size and pause of every compaction. */
-    public record Compaction(String mode, String retention, int batchLimit, int sleepMillis) {}
+    /**
+     * The mode and retention of automatic compaction, and the batch size and pause of every compaction.
+     *
+     * @param retention the empty string for the store's default
+     * @param hosted whether the member runs in an application or an OSGi container, whose new stores compact by default
+     */
+    public record Compaction(String mode, String retention, int batchLimit, int sleepMillis, boolean hosted) {}
 
     /**
      * Settings that concern the other members.
@@ -128,7 +133,8 @@ public record MemberOptions(
                         other.compaction.mode(),
                         other.compaction.retention(),
                         compaction.batchLimit(),
-                        compaction.sleepMillis()),
+                        compaction.sleepMillis(),
+                        compaction.hosted()),
                 cluster,
                 integrity,
                 auth,
@@ -194,7 +200,8 @@ public record MemberOptions(
                         config.auto$_$compaction$_$mode(),
                         config.auto$_$compaction$_$retention(),
                         config.compaction$_$batch$_$limit(),
-                        (int) config.compaction$_$sleep$_$interval()),
+                        (int) config.compaction$_$sleep$_$interval(),
+                        !config.standalone()),
                 new Cluster(
                         config.strict$_$reconfig$_$check(),
                         config.max$_$learners(),

@@ -36,6 +36,7 @@ public final class Membership {
     private final MemberBuckets buckets = new MemberBuckets();
     private final VersionState versions = new VersionState();
 
+    private final DefaultRetention retention = new DefaultRetention();
     private volatile List<ClusterMember> members = List.of();
     private volatile Map<Long, Removal> removed = Map.of();
 
@@ -69,8 +70,8 @@ public final class Membership {
     }
 
     /**
-     * Loads what only the database holds: the downgrade in progress, and the names of initial members that have not published
-     * their attributes yet. After {@link #recover()}; the apply thread, outside a transaction.
+     * Loads what only the database holds: the downgrade in progress, the default retention, and the names of initial members that
+     * have not published their attributes yet. After {@link #recover()}; the apply thread, outside a transaction.
      */
     public void recoverStored(StateStore store) throws IOException {
         for (ClusterMember stored : buckets.read(store)) {
@@ -80,6 +81,7 @@ public final class Membership {
         }
         members = List.copyOf(byId.values());
         versions.recoverStored(store);
+        retention.recoverStored(store);
     }
 
     /** All members, ordered by id. */
@@ -122,6 +124,16 @@ public final class Membership {
 
     public Removal removal(long id) {
         return removed.getOrDefault(id, Removal.NONE);
+    }
+
+    /** Returns whether all present and former members have drawn their IDs. The founders of any other cluster derive theirs. */
+    public boolean hasOnlyDrawnIds() {
+        return members.stream().allMatch(member -> MemberIds.isDrawn(member.id()))
+                && removed.keySet().stream().allMatch(MemberIds::isDrawn);
+    }
+
+    public DefaultRetention defaultRetention() {
+        return retention;
     }
 
     /** The cluster's version such as {@code 3.4.0}, or the empty string until it is decided. */

@@ -10,6 +10,9 @@ public record WriteCounters(long revision, long authRevision, long v2Index) {
     /** The counters of a member whose release does not report them. */
     public static final WriteCounters UNKNOWN = new WriteCounters(-1, -1, -1);
 
+    /** The counters of a new cluster. */
+    public static final WriteCounters NEW = new WriteCounters(1, 1, 0);
+
     public boolean isAtLeast(WriteCounters other) {
         return revision >= other.revision && authRevision >= other.authRevision && v2Index >= other.v2Index;
     }

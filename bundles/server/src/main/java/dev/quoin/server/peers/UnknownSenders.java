@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,11 +46,16 @@ public final class UnknownSenders {
     private final Membership membership;
     private final MemberInquiry inquiry;
     private final Clock clock;
-    private final BiConsumer<ClusterMember, String> otherLeader;
+    private final OtherCluster other;
     private final WaitLog log;
 
     /** Guarded by this. */
     private final Map<Long, Check> checks = new HashMap<>();
+
+    /** Is told of each message of another history's leader, and about once a second of each other member of it that calls. */
+    public interface OtherCluster {
+        void called(ClusterMember sender, boolean leads, String what);
+    }
 
     /** {@code related} is empty if the sender has not answered. */
     private record Check(ClusterMember sender, long nanos, CompletableFuture<Optional<Boolean>> related) {
@@ -62,7 +66,6 @@ public final class UnknownSenders {
 
     /**
      * @param logged the members at the end of the log at the start, which the membership has only after the replay
-     * @param otherLeader is told the sender and what has happened, for each message of another history's leader
      */
     public UnknownSenders(
             long self,
@@ -72,13 +75,13 @@ public final class UnknownSenders {
             Membership membership,
             MemberInquiry inquiry,
             Clock clock,
-            BiConsumer<ClusterMember, String> otherLeader) {
+            OtherCluster other) {
         this.self = self;
         this.logged = logged;
         this.membership = membership;
         this.inquiry = inquiry;
         this.clock = clock;
-        this.otherLeader = otherLeader;
+        this.other = other;
         active = logged.contains(self)
                 && (wasForced || logged.size() == 1 || clusterId == MemberIds.cluster(List.of(self)));
         log = new WaitLog(
@@ -87,12 +90,21 @@ public final class UnknownSenders {
     }
 
     /** Begins to check a sender, which announces its URLs with each request. */
-    synchronized void introduced(long id, List<String> peerUrls) {
+    void introduced(long id, List<String> peerUrls) {
+        Check last = check(id);
+        if (beginCheck(id, peerUrls) && last != null && last.found(false)) {
+            // A learner sends no message by itself, and the others send none of a leader while they lack a quorum.
+            other.called(last.sender, false, describe(last.sender));
+        }
+    }
+
+    /** Returns whether a check was due. */
+    private synchronized boolean beginCheck(long id, List<String> peerUrls) {
         Check last = checks.get(id);
         if (isKnown(id)
                 || (last != null
                         && (last.found(true) || !last.related.isDone() || clock.nanos() - last.nanos < RETRY_NANOS))) {
-            return;
+            return false;
         }
         if (checks.size() >= SENDERS_MAX) {
             checks.values().removeIf(check -> check.related.isDone());
@@ -101,6 +113,7 @@ public final class UnknownSenders {
             ClusterMember sender = new ClusterMember(id, peerUrls, false, "", List.of());
             checks.put(id, new Check(sender, clock.nanos(), knowsAnotherMember(sender)));
         }
+        return true;
     }
 
     /** Returns whether Raft may get a message. */
@@ -110,14 +123,18 @@ public final class UnknownSenders {
         }
         Check check = check(message.from());
         if (check != null && check.found(false)) {
-            String what = "member " + MemberIds.hex(message.from()) + " at " + String.join(",", check.sender.peerUrls())
-                    + " belongs to a cluster with this member's IDs but another history. This member has bootstrapped a second cluster after it lost its data, or it was restored or forced while the first one ran";
+            String what = describe(check.sender);
             log.waitingFor(what);
             if (message.type() == MessageType.APP || message.type() == MessageType.HEARTBEAT) {
-                otherLeader.accept(check.sender, what);
+                other.called(check.sender, true, what);
             }
         }
         return check != null && check.found(true);
+    }
+
+    private static String describe(ClusterMember sender) {
+        return "member " + MemberIds.hex(sender.id()) + " at " + String.join(",", sender.peerUrls())
+                + " belongs to a cluster with this member's IDs but another history. This member has bootstrapped a second cluster after it lost its data, or it was restored or forced while the first one ran";
     }
 
     private boolean isKnown(long id) {
@@ -140,9 +157,9 @@ public final class UnknownSenders {
                 sender,
                 MemberInquiry.Question.of("/members"),
                 MemberInquiry.Reading.ofGood(response -> lists(response, others)));
-        for (long other : others) {
+        for (long id : others) {
             knows = knows.thenCompose(
-                    known -> known.orElse(true) ? CompletableFuture.completedFuture(known) : hasRemoved(sender, other));
+                    known -> known.orElse(true) ? CompletableFuture.completedFuture(known) : hasRemoved(sender, id));
         }
         return knows;
     }

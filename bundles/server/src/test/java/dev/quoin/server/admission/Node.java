@@ -50,6 +50,8 @@ final class Node {
     String directory = "/data";
     final Set<Fact> facts = EnumSet.of(Fact.ASKED_SINCE_CAUGHT_UP);
     final List<PeerState> apartFrom = new ArrayList<>();
+    final List<PeerState> callers = new ArrayList<>();
+    final List<Long> withoutCertificate = new ArrayList<>();
     final Map<Long, Duration> silences = new HashMap<>();
     final List<Answer> moreAnswers = new ArrayList<>();
 
@@ -150,6 +152,7 @@ final class Node {
         return new PeerState(
                 new ClusterMember(id, List.of(url), learner, name, List.of()),
                 token,
+                "",
                 learner ? Phase.RUNNING : phase,
                 url.hashCode(),
                 clusterId,
@@ -192,9 +195,11 @@ final class Node {
                             connected,
                             connected && other != id,
                             silences.getOrDefault(other, Duration.ZERO),
-                            Removal.NONE);
+                            Removal.NONE,
+                            withoutCertificate.contains(other));
                 },
                 apartFrom,
+                callers,
                 newcomer == null ? null : newcomer.state());
     }
 

@@ -23,6 +23,7 @@ class PeerStateTest {
     private static final PeerState STATE = new PeerState(
             SELF,
             "t",
+            "",
             PeerState.Phase.ADMITTING,
             5,
             6,
@@ -38,7 +39,8 @@ class PeerStateTest {
         String json = """
         {"self":{"id":-2,"peerUrls":["http://a:2380"],"learner":false,"name":"a","clientUrls":[]},"token":"t","phase":"ADMITTING",\
         "process":5,"clusterId":6,"clusterVersion":"3.5.0","leader":-2,"members":[],"founders":[],"removal":"REPLACED"}""";
-        assertThat(STATE.json()).startsWith(json.replaceFirst("}$", ",\"details\":"));
+        assertThat(STATE.json(true).replaceFirst("\"tokenHash\":\"\\w+\",", ""))
+                .startsWith(json.replaceFirst("}$", ",\"details\":"));
         assertThat(PeerState.parse(
                         json.replace("\"token\"", "\"later\":1,\"token\"").getBytes(UTF_8)))
                 .contains(STATE);
@@ -56,7 +58,7 @@ class PeerStateTest {
         PeerSurvey survey = new PeerSurvey(
                 request -> CompletableFuture.completedFuture(new PeerResponse(503, Map.of(), body.getBytes(UTF_8))),
                 Duration.ofSeconds(1));
-        assertThat(survey.ask(SELF.peerUrls(), 0).join().get(0).kind())
+        assertThat(survey.ask(SELF.peerUrls(), STATE).join().get(0).kind())
                 .isEqualTo(starting ? PeerSurvey.Kind.STARTING : PeerSurvey.Kind.STRANGER);
     }
 
@@ -64,7 +66,7 @@ class PeerStateTest {
     void aDamagedStateIsReadWholeOrRefused(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 50; round++) {
-            PeerState.parse(Fuzz.mutate(random, STATE.json().getBytes(UTF_8)))
+            PeerState.parse(Fuzz.mutate(random, STATE.json(false).getBytes(UTF_8)))
                     .ifPresent(read -> assertThat(read).hasNoNullFieldsOrProperties());
         }
     }

@@ -63,6 +63,16 @@ class PlannerTest {
     }
 
     @Test
+    void d4AnyMemberOfAnotherHistoryIsEnoughBeforeTheFirstWrite() {
+        m1.alone().listing().with(Fact.OTHER_MEMBER).mode = Mode.FLAGS;
+        assertThat(m1.next()).isEqualTo(new Step.Serve());
+        assertThat(m1.at(1).next()).isInstanceOf(Step.SetAside.class);
+        m1.leaderless().caughtUp = false;
+        m1.leader = m1.id;
+        assertThat(m1.next()).as("it still replays its log").isNotInstanceOf(Step.SetAside.class);
+    }
+
+    @Test
     void d5AMemberThatHasLeftJoinsAgainOnlyWithJoinReplace() {
         assertThat(m2.with(Fact.REMOVED, Fact.LEAVING).next()).isInstanceOf(Step.Stop.class);
         assertThat(m2.with(Fact.HAS_JOIN_REPLACE).next()).isEqualTo(new Step.SetAside("left"));
@@ -133,6 +143,19 @@ class PlannerTest {
         assertThat(m2.with(Fact.QUIET).next(m1)).isInstanceOf(Step.SetAside.class);
         m2.appliedAll = false;
         assertThat(m2.next(m1)).isInstanceOf(Step.StandApart.class);
+    }
+
+    @Test
+    void d10YieldsToTheFollowersOfItsFormerSelfOnlyBeforeItsFirstWrite() {
+        m1.alone().listing(1).clusterId = 8;
+        m1.callers.add(m2.state());
+        assertThat(m1.next()).isEqualTo(new Step.Serve());
+        assertThat(m1.at(1).next()).isInstanceOf(Step.StandApart.class);
+        assertThat(m1.with(Fact.QUIET).next()).isInstanceOf(Step.SetAside.class);
+        m1.appliedAll = false;
+        assertThat(m1.next()).isInstanceOf(Step.StandApart.class);
+        m1.callers.set(0, m2.alone().state());
+        assertThat(m1.next()).as("that cluster only lists it").isEqualTo(new Step.Serve());
     }
 
     @Test

@@ -43,6 +43,16 @@ class SearchRulesTest {
     }
 
     @Test
+    void n3FoundsNoClusterWhileAMemberWithDataListsItAndCalls() {
+        m1.empty().listing(1).callers.add(m2.state());
+        assertThat(m1.next().problem()).contains("m2 at http://m2:2380", "'touch /data/force-new-cluster' on m2");
+        m1.callers.set(0, m2.forced().state());
+        assertThat(obstacle(m1.next())).isEqualTo(Obstacle.CALLED);
+        m1.callers.set(0, m2.alone().state());
+        assertThat(m1.next()).as("that cluster only lists it").isInstanceOf(Step.Begin.class);
+    }
+
+    @Test
     void n4BeginsWhenAllProposeTheSameCluster() {
         Step.Propose proposal = (Step.Propose) m1.empty().next(m2.empty(), m3.empty());
         m2.clusterId = proposal.clusterId();

@@ -4,8 +4,11 @@ import static dev.quoin.server.admission.Node.id;
 import static dev.quoin.server.admission.Node.learner;
 import static dev.quoin.server.admission.Node.obstacle;
 import static dev.quoin.server.admission.Node.url;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.server.admission.PeerSurvey.Answer;
+import dev.quoin.server.admission.PeerSurvey.Kind;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.membership.ClusterMember;
 import java.util.List;
@@ -31,6 +34,40 @@ class VoteRulesTest {
     void v1RefusesANewcomerThatItsOwnEntryDoesNotLeadTo() {
         m4.empty().listed.put("m4", "http://mistyped:2380");
         assertThat(m1.askedBy(m4, m2, m3).problem()).isEqualTo("m1 cannot reach this member at http://mistyped:2380");
+    }
+
+    @Test
+    void v1WithAuthenticationAddsOnlyWhomTheMajorityListsOrWhoHasACertificate() {
+        m1.with(Fact.ROOM_FOR_LEARNER, Fact.AUTHENTICATES);
+        assertThat(m1.askedBy(m4.empty(), m2, m3).problem()).contains("--members that has m4=http://m4:2380");
+        assertThat(obstacle(m1.listing(1, 2, 3, 4).askedBy(m4, m2, m3))).isEqualTo(Obstacle.NOT_TRUSTED);
+        assertThat(m1.askedBy(m4, m2.listing(1, 2, 3, 4), m3)).isInstanceOf(Step.Add.class);
+        assertThat(m1.listing(1, 2, 3).with(Fact.NEWCOMER_CERTIFIED).askedBy(m4, m2, m3))
+                .isInstanceOf(Step.Add.class);
+    }
+
+    @Test
+    void v1WithAuthenticationAListedNameAtAnotherUrlIsNotEnough() {
+        m1.with(Fact.ROOM_FOR_LEARNER, Fact.AUTHENTICATES).silentFor(3, 60);
+        m4.empty().listing(1, 2).name = "m3";
+        m4.listed.put("m3", url(4));
+        assertThat(obstacle(m1.askedBy(m4, m2))).isEqualTo(Obstacle.NOT_TRUSTED);
+    }
+
+    @Test
+    void v1RefusesARequestThatTheProcessAtTheListedUrlContradicts() {
+        m1.with(Fact.ROOM_FOR_LEARNER, Fact.AUTHENTICATES);
+        PeerState listed = m3.empty().state();
+        m3.url = url(4);
+        String json = m3.state().json(false).replace("" + url(4).hashCode(), "" + listed.process());
+        PeerState claim = PeerState.parse(json.getBytes(UTF_8)).orElseThrow();
+        m1.moreAnswers.add(new Answer(url(3), Kind.STATE, listed, ""));
+        m1.moreAnswers.add(new Answer(url(4), Kind.STATE, claim, ""));
+        View seen = m1.view(null, m2);
+        List<Answer> answers =
+                Stream.concat(seen.answers().stream(), m1.moreAnswers.stream()).toList();
+        View view = new View(seen.mode(), seen.own(), seen.facts(), answers, seen.links(), List.of(), List.of(), claim);
+        assertThat(obstacle(Planner.next(view))).isEqualTo(Obstacle.UNREACHABLE);
     }
 
     @Test
@@ -78,6 +115,19 @@ class VoteRulesTest {
         m1.members.set(3, new ClusterMember(4, List.of(url(4)), true, "m4", List.of()));
         m1.silences.put(4L, m1.silences.get(id(4)));
         assertThat(removed(m1.next(m2, m3))).isZero();
+    }
+
+    @Test
+    void v4WithAuthenticationRemovesAnUnlistedLearnerWithoutACertificate() {
+        addLearner(learner(4));
+        assertThat(removed(m1.with(Fact.AUTHENTICATES).next(m2, m3, m4))).isZero();
+        m1.withoutCertificate.add(id(4));
+        assertThat(removed(m1.next(m2, m3, m4))).isEqualTo(id(4));
+        assertThat(removed(m1.listing(1, 2, 3, 4).next(m2, m4)))
+                .as("the silent voter may list it")
+                .isZero();
+        m1.listing(1, 2, 3).facts.remove(Fact.AUTHENTICATES);
+        assertThat(removed(m1.next(m2, m3, m4))).isZero();
     }
 
     @Test

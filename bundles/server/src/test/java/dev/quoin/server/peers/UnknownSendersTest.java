@@ -29,6 +29,7 @@ class UnknownSendersTest {
     private static final long ALONE = MemberIds.cluster(List.of(1L));
 
     private final List<String> reports = new ArrayList<>();
+    private final List<String> followers = new ArrayList<>();
     private final ManualClock clock = new ManualClock();
     private List<Long> theirMembers = List.of(1L, 9L);
     private long theirRemoved;
@@ -55,7 +56,7 @@ class UnknownSendersTest {
                 membership,
                 new MemberInquiry(this::answer, clusterId, Duration.ofSeconds(1)),
                 clock,
-                (sender, what) -> reports.add(what));
+                (sender, leads, what) -> (leads ? reports : followers).add(what));
     }
 
     private static boolean admits(UnknownSenders member, MessageType type) {
@@ -70,6 +71,17 @@ class UnknownSendersTest {
         assertThat(reports).isEmpty();
         assertThat(admits(member, MessageType.HEARTBEAT)).isFalse();
         assertThat(reports).singleElement().asString().contains("http://other:2380", "another history");
+    }
+
+    @Test
+    void aCallerThatSendsNoMessageIsReportedOnceASecond() {
+        UnknownSenders member = member(ALONE, 1L);
+        for (int call = 0; call < 4; call++) {
+            member.introduced(9, List.of("http://other:2380"));
+            clock.pass(Duration.ofMillis(500));
+        }
+        assertThat(followers).singleElement().asString().contains("http://other:2380");
+        assertThat(reports).isEmpty();
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** Rewrites text flags that have several spellings into the one that the bundles read. */
 public final class Spellings {
-    static final String AUTO_RETENTION = "auto";
+    private static final String AUTO_RETENTION = "auto";
 
     private static final String RETENTION = "auto-compaction-retention";
     private static final String MODE = "auto-compaction-mode";

@@ -10,6 +10,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.tls.LoopbackCertificate;
+import dev.quoin.itests.support.tls.TestCertificate;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,10 +55,16 @@ class ListedMembersTest extends ClusterFixture {
 
     @Test
     void copiesWithPeerTlsAndAuthenticationReplaceALostDiskAndGiveAnUnlistedMemberNoVote() throws Exception {
-        LoopbackCertificate peers = LoopbackCertificate.create(directory, "peers");
+        TestCertificate withoutCommonName = TestCertificate.authority("peers")
+                .subject("O=peers")
+                .names("127.0.0.1")
+                .selfSigned();
+        LoopbackCertificate peers = new LoopbackCertificate(
+                Files.writeString(directory.resolve("peers.crt"), withoutCommonName.chainPem()),
+                Files.writeString(directory.resolve("peers.key"), withoutCommonName.keyPem()));
         List.of("a", "b", "c").forEach(name -> urls.put(name, secureUrl()));
         Function<String, MemberBuilder> secured =
-                name -> copy(name).flags(peers.flags("peer-")).flags("--bcrypt-cost=4");
+                name -> copy(name).flags(peers.flags("peer-")).flags("--bcrypt-cost=4", "--initial-cluster-token=ours");
         List<EmbeddedMember> members = startAll(secured);
         await(members.get(0).client().put("k", "v"));
         SystemEtcd.assumeInstalled();

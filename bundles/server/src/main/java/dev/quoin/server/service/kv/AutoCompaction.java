@@ -19,6 +19,11 @@ public final class AutoCompaction {
 
     private volatile boolean auto;
 
+    // Guarded by this.
+    private String givenMode = "periodic";
+    private String givenRetention = "";
+    private boolean autoByDefault;
+
     public AutoCompaction(Timer ticker, Function<Retention, Compactor> compactors) {
         this.ticker = ticker;
         this.compactors = compactors;
@@ -27,8 +32,11 @@ public final class AutoCompaction {
     /**
      * Replaces the compactor, which restarts the retention period. Invalid settings are logged and ignored, because an OSGi
      * container passes them on without the launcher's validation.
+     *
+     * @param given the retention, or the empty string for the store's default
      */
-    public void configure(String mode, String retention) {
+    public synchronized void configure(String mode, String given) {
+        String retention = given.isEmpty() && autoByDefault ? Retention.AUTO : given;
         Optional<Retention> parsed;
         try {
             parsed = Retention.parse(mode, retention);
@@ -36,11 +44,22 @@ public final class AutoCompaction {
             LOG.atError().addKeyValue("error", e.getMessage()).log("automatic compaction stays as it was");
             return;
         }
+        givenMode = mode;
+        givenRetention = given;
         Compactor next = parsed.map(compactors).orElse(null);
         current = next;
         auto = retention.equals(Retention.AUTO);
         if (next != null) {
             ticker.now(() -> round(next));
+        }
+    }
+
+    /** Sets the store's default, which holds unless a retention is given. */
+    synchronized void defaultToAuto(boolean isAuto) {
+        boolean changes = isAuto != autoByDefault && givenRetention.isEmpty();
+        autoByDefault = isAuto;
+        if (changes) {
+            configure(givenMode, "");
         }
     }
 

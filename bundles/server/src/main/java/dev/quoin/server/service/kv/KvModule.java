@@ -4,6 +4,7 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.membership.DefaultRetention;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
 
@@ -14,6 +15,8 @@ public final class KvModule {
     private final Watches watches;
     private final AutoCompaction autoCompaction;
     private final StoreGrowth growth;
+    private final RetentionChoice choice;
+    private final DefaultRetention recorded;
 
     public KvModule(MemberContext member, RequestPipeline pipeline, TxnApplier txns, SlowRequests slow) {
         keyValues = new KeyValues(
@@ -40,6 +43,20 @@ public final class KvModule {
                         pipeline.proposals(),
                         member.clock()));
         growth = new StoreGrowth(member, pipeline, autoCompaction);
+        choice = new RetentionChoice(member, pipeline.proposals());
+        recorded = member.membership().defaultRetention();
+    }
+
+    /** See {@link RetentionChoice#decide}. */
+    public void caughtUp(boolean foundedFromList) {
+        choice.decide(foundedFromList);
+    }
+
+    /** Looks after the store's history. Call it every second while the member serves. */
+    public void tend() {
+        choice.propose();
+        autoCompaction.defaultToAuto(recorded.isAuto());
+        growth.run();
     }
 
     public StoreGrowth growth() {

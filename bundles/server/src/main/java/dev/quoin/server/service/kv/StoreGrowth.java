@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after a store that fills up. Under NOSPACE, the retention {@code auto} gives up the history, and a member of {@code --members}
- * disarms the quota's alarm once there is room. A member that nobody compacts warns when it is half full. The timer's thread.
+ * Looks after a store that fills up. Under NOSPACE, the retention {@code auto} gives up the history, and a member with it or with
+ * {@code --members} disarms the quota's alarm once there is room. A member that nobody compacts warns when it is half full. The timer's thread.
  */
 public final class StoreGrowth {
 
@@ -75,7 +75,7 @@ public final class StoreGrowth {
         }
         for (AlarmMember alarm : alarms) {
             if (isResponsibleFor(alarm)
-                    && member.options().isListed()
+                    && (member.options().isListed() || compaction.isAuto())
                     && !member.alarms().temporary(alarm)
                     && member.quota().usedShare() < ROOM_SHARE) {
                 LOG.info("the store is below its quota again; disarming alarm NOSPACE");

@@ -53,6 +53,19 @@ class AutoCompactionTest {
     }
 
     @Test
+    void theStoresDefaultHoldsOnlyWhileNoRetentionIsGiven() {
+        compaction.configure("periodic", "0");
+        compaction.defaultToAuto(true);
+        assertThat(compaction.isOn()).isFalse();
+        compaction.configure("periodic", "");
+        compaction.defaultToAuto(true);
+        assertThat(compaction.isAuto()).isTrue();
+        assertThat(made).hasSize(1);
+        compaction.defaultToAuto(false);
+        assertThat(compaction.isOn()).isFalse();
+    }
+
+    @Test
     void staysAsItWasWhereSettingsCannotBeUnderstood() {
         compaction.configure("revision", "100");
         compaction.configure("sometimes", "100");
