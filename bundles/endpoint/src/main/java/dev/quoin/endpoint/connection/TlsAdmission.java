@@ -87,6 +87,7 @@ public record TlsAdmission(
     }
 
     /** Returns false if the supervisor has closed the connection at once. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
     private boolean supervise(Channel channel, @Nullable SSLSession session) {
         if (supervisor == null) {
             return true;
@@ -95,7 +96,7 @@ public record TlsAdmission(
         channel.closeFuture().addListener(closed -> end.complete(null));
         // The first handler's context bypasses those that would wait for a response to end.
         ChannelHandlerContext first = channel.pipeline().firstContext();
-        var unused = end.thenRun(first::close);
+        end.thenRun(first::close);
         supervisor.supervise(session, end);
         return !end.isDone();
     }

@@ -251,13 +251,14 @@ public final class Dialer {
     }
 
     /** Returns false if the connection is not allowed, and has been closed. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
     private boolean supervise(Channel channel, @Nullable SSLEngine engine) {
         PeerTls current = tls.current();
         if (current == null) {
             return true;
         }
         CompletableFuture<Void> end = new CompletableFuture<>();
-        var unused = end.thenRun(channel::close);
+        end.thenRun(channel::close);
         current.supervise(engine == null ? null : engine.getSession(), end);
         boolean allowed = !end.isDone();
         channel.closeFuture().addListener(closed -> end.complete(null));
